@@ -213,6 +213,8 @@ public sealed partial class IngressAgent : IAsyncDisposable
         }
         else if (reason is not null)
         {
+            // New protection must not wait for the successor's start.
+            _metrics.Add((await _proxy!.CallAsync(_config.TakeRequest(isNew), cancellationToken)).Requests);
             await TryReplaceAsync(reason, cancellationToken);
             isNew = true;
         }
@@ -221,7 +223,14 @@ public sealed partial class IngressAgent : IAsyncDisposable
         _config.Confirm(status.DrainingTaskIds);
         _metrics.Add(status.Requests);
         OnRequests?.Invoke(status.Requests);
-        SetStatus(new ProxyStatus { Problem = status.Problem, Settings = status.Settings, Build = status.Build });
+        SetStatus(new ProxyStatus
+        {
+            Problem = status.Problem,
+            Settings = status.Settings,
+            Build = status.Build,
+            HasRouteProtection = status.HasRouteProtection,
+            HasPredecessor = _replacement.HasPredecessor,
+        });
     }
 
     // The successor is ready before its predecessor stops, and one that fails leaves the predecessor serving.
@@ -236,6 +245,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
             _replacement.NoteStart(spare.Status);
             spare = Interlocked.Exchange(ref _proxy, spare)!;
             await spare.StopAsync();
+            _replacement.NoteHandover();
         }
         catch (IOException e)
         {

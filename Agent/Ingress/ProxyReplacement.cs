@@ -7,8 +7,15 @@ internal sealed class ProxyReplacement(TimeProvider time)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(1);
 
+    // A replaced proxy closes its idle connections after five seconds.
+    private static readonly TimeSpan ClosingTime = TimeSpan.FromSeconds(7);
+
     private string _installedBuild = ProxyProtocol.Build;
     private long? _failedAt;
+    private long? _handedOverAt;
+
+    /// <summary>A replaced process may still take requests, and gets no more changes.</summary>
+    public bool HasPredecessor => _handedOverAt is { } at && time.GetElapsedTime(at) < ClosingTime;
 
     /// <summary>Null if the proxy stays.</summary>
     public string? ReasonFor(ProxyStatus status)
@@ -30,4 +37,6 @@ internal sealed class ProxyReplacement(TimeProvider time)
     public void NoteStart(ProxyStatus status) => _installedBuild = status.Build;
 
     public void NoteFailure() => _failedAt = time.GetTimestamp();
+
+    public void NoteHandover() => _handedOverAt = time.GetTimestamp();
 }

@@ -29,6 +29,9 @@ public static class StoreKeys
     /// <summary>Held by the service that has the route with this host and path.</summary>
     public static string Route(string name) => $"route/{name}";
 
+    /// <summary>Held by every service with a route that takes its passwords from the secret of that name.</summary>
+    public static string RouteSecret(string name) => $"route-secret/{name?.ToLowerInvariant()}";
+
     /// <summary>Held by every service whose spec or endpoint publishes the port that way.</summary>
     /// <param name="mode">Through the ingress network, or on the task's node.</param>
     /// <param name="protocol">Protocols have their own ports.</param>

@@ -2,25 +2,35 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Web;
 
-/// <summary>The console's certificate and key, which follow their PEM files.</summary>
+/// <summary>The console's certificate and key, which follow their PEM files or the store.</summary>
 public sealed partial class ConsoleCertificate
 {
     internal static readonly TimeSpan ReloadInterval = TimeSpan.FromSeconds(10);
 
-    private readonly string _certificatePath;
-    private readonly string _keyPath;
+    private readonly string _source;
+    private readonly Func<(string Chain, string Key)> _readPem;
     private volatile Loaded _loaded;
     private string _lastError = "";
 
     /// <summary>Loads the files; see <see cref="IsLoadError"/> for what it throws.</summary>
     public ConsoleCertificate(string certificatePath, string keyPath)
+        : this(certificatePath, () => (File.ReadAllText(certificatePath), File.ReadAllText(keyPath)))
     {
-        _certificatePath = certificatePath;
-        _keyPath = keyPath;
-        _loaded = Load(File.ReadAllText(certificatePath));
+    }
+
+    /// <summary>Loads it from elsewhere.</summary>
+    /// <param name="source">Its name in the log.</param>
+    /// <param name="readPem">Returns the certificate, its chain and its key.</param>
+    public ConsoleCertificate(string source, Func<(string Chain, string Key)> readPem)
+    {
+        ArgumentNullException.ThrowIfNull(readPem);
+        _source = source;
+        _readPem = readPem;
+        _loaded = Load(readPem());
     }
 
     /// <summary>The last certificate that had a matching key.</summary>
@@ -37,11 +47,11 @@ public sealed partial class ConsoleCertificate
     {
         try
         {
-            var pem = File.ReadAllText(_certificatePath);
-            if (pem != _loaded.Pem)
+            var pem = _readPem();
+            if (pem.Chain != _loaded.Pem)
             {
                 _loaded = Load(pem);
-                LogReloaded(logger, _certificatePath);
+                LogReloaded(logger, _source);
             }
 
             _lastError = "";
@@ -50,16 +60,16 @@ public sealed partial class ConsoleCertificate
         {
             if (Interlocked.Exchange(ref _lastError, e.Message) != e.Message)
             {
-                LogKept(logger, _certificatePath, e.Message);
+                LogKept(logger, _source, e.Message);
             }
         }
     }
 
     // By way of PKCS#12: a key that comes from PEM lives as long as its object.
-    private Loaded Load(string pem)
+    private static Loaded Load((string Chain, string Key) pem)
     {
-        using var read = X509Certificate2.CreateFromPem(pem, File.ReadAllText(_keyPath));
-        return new Loaded(pem, X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null));
+        using var read = X509Certificate2.CreateFromPem(pem.Chain, pem.Key);
+        return new Loaded(pem.Chain, X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null));
     }
 
     [LoggerMessage(7205, LogLevel.Information, "the web console has loaded a new certificate from {Path}")]
@@ -70,6 +80,9 @@ public sealed partial class ConsoleCertificate
 
     private sealed record Loaded(string Pem, X509Certificate2 Certificate)
     {
-        public SslStreamCertificateContext Context => field ??= SslStreamCertificateContext.Create(Certificate, null);
+        // For a certificate without its chain, .NET looks for the intermediates.
+        public SslStreamCertificateContext Context => field ??= Pem.AsSpan().Count("BEGIN CERTIFICATE") > 1
+            ? ServerChain.Of(Certificate, Pem)
+            : SslStreamCertificateContext.Create(Certificate, null);
     }
 }

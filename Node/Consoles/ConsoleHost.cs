@@ -2,10 +2,11 @@ using Grpc.Net.Client;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Store;
+using SwarmOrleans.Web;
 
 namespace SwarmOrleans.Daemon.Consoles;
 
-/// <summary>Serves the web console for as long as this node is a manager.</summary>
+/// <summary>Serves the web console at one address.</summary>
 internal sealed partial class ConsoleHost : IAsyncDisposable
 {
     private readonly GrpcChannel _manager;
@@ -13,21 +14,23 @@ internal sealed partial class ConsoleHost : IAsyncDisposable
 
     private ConsoleHost(GrpcChannel manager, WebApplication app) => (_manager, _app) = (manager, app);
 
-    /// <summary>Starts it, if it is wanted.</summary>
+    /// <summary>Starts it. Only then is the console's code loaded.</summary>
     /// <exception cref="IOException">The port is in use.</exception>
-    public static async Task<ConsoleHost?> StartAsync(NodeOptions options, ISwarmStore store, Func<Orleans.IClusterClient?> grains, ILoggerFactory loggers, CancellationToken cancellationToken)
+    public static async Task<ConsoleHost> StartAsync(
+        NodeOptions options,
+        WebConsoleOptions console,
+        ISwarmStore store,
+        Func<Orleans.IClusterClient?> grains,
+        ILoggerFactory loggers,
+        CancellationToken cancellationToken)
     {
-        if (options.WebConsole is not { } console)
-        {
-            return null;
-        }
-
         var manager = UnixSocketChannel.Open(options.ControlSocket);
         var host = new ConsoleHost(manager, Web.WebConsole.Build(console, store, manager.CreateCallInvoker(), grains, TimeProvider.System, loggers));
         try
         {
             await host._app.StartAsync(cancellationToken);
-            LogServing(loggers.CreateLogger<ConsoleHost>(), options.ConsoleAddress);
+            var address = console.AddressFor(options.Hostname, options.AdvertiseRemoteApi.Address);
+            LogServing(loggers.CreateLogger<ConsoleHost>(), address);
             return host;
         }
         catch

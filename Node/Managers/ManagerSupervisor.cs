@@ -100,7 +100,9 @@ internal sealed partial class ManagerSupervisor(
         try
         {
             await using var manager = await starting;
-            await using var console = await ConsoleHost.StartAsync(options, manager.Store, () => manager.UsageClient, loggers, serving.Token);
+            await using var consoles =
+                new ManagerConsoles(options, manager.Store, () => manager.UsageClient, TimeProvider.System, loggers);
+            await consoles.StartAsync(serving.Token);
             var entering = manager.EnterAsync(serving.Token);
             if (await Task.WhenAny(entering, demoted) == demoted)
             {

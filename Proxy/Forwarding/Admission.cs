@@ -33,7 +33,7 @@ internal static class Admission
             return Reply.Refusal(StatusCodes.Status404NotFound, "no route for this host and path");
         }
 
-        if (PathAmbiguity.Exists(target, route, routes))
+        if (PathAmbiguity.Exists(target, route, routes) || ProtectedPaths.MayReach(target, route, routes))
         {
             return Reply.Refusal(StatusCodes.Status400BadRequest, "ambiguous path");
         }
@@ -85,6 +85,12 @@ internal static class Admission
         if (target == ProxyProtocol.ProbePath)
         {
             return state.Settings!.AcmeThumbprint;
+        }
+
+        if (target.StartsWith(ProxyProtocol.ProtectionProbe, StringComparison.Ordinal)
+            && ulong.TryParse(target.AsSpan(ProxyProtocol.ProtectionProbe.Length), out var digest))
+        {
+            return state.Settings!.Protections.Contains(digest).ToString();
         }
 
         if (!target.StartsWith(ChallengePrefix, StringComparison.Ordinal))

@@ -15,7 +15,7 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
 {
     private static readonly TimeSpan FailurePenalty = TimeSpan.FromSeconds(5);
 
-    private readonly Lazy<HttpMessageInvoker> _grpcClient = new(() => CreateGrpcClient(spec.IsOverlay, time));
+    private readonly Lazy<HttpMessageInvoker> _client = new(() => CreateClient(spec.IsOverlay, time));
     private readonly ConcurrentDictionary<uint, ConnectionPool> _pools = new(concurrencyLevel: 1, capacity: 1);
     private volatile CancellationTokenSource _abandonment = new();
     private long _failedAt;
@@ -33,7 +33,8 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
     /// <summary>The value of a sticky cookie, the same on every node.</summary>
     public string Token { get; } = TokenOf(taskId);
 
-    public HttpMessageInvoker GrpcClient => _grpcClient.Value;
+    /// <summary>For gRPC and forward authentication.</summary>
+    public HttpMessageInvoker Client => _client.Value;
 
     /// <summary>A connection to it failed recently.</summary>
     public bool IsFailing => _failedAt != 0 && time.GetElapsedTime(_failedAt) < FailurePenalty;
@@ -98,13 +99,13 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
             pool.Dispose();
         }
 
-        if (_grpcClient.IsValueCreated)
+        if (_client.IsValueCreated)
         {
-            GrpcClient.Dispose();
+            Client.Dispose();
         }
     }
 
-    private static HttpMessageInvoker CreateGrpcClient(bool isOverlay, TimeProvider time) => new(new SocketsHttpHandler
+    private static HttpMessageInvoker CreateClient(bool isOverlay, TimeProvider time) => new(new SocketsHttpHandler
     {
         UseProxy = false,
         UseCookies = false,

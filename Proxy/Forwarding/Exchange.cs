@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Primitives;
 
 namespace SwarmOrleans.Proxy;
 
@@ -37,6 +38,12 @@ internal sealed class Exchange(HttpContext context, ulong id, ProxyState state, 
     /// <summary>The client's sticky cookie.</summary>
     public string? Cookie { get; set; }
 
+    /// <summary>The headers that authentication adds to the request.</summary>
+    public List<(string Name, string Value)>? Identity { get; set; }
+
+    /// <summary>The cookies that the authentication service has set when it admitted the request.</summary>
+    public StringValues SessionCookies { get; set; }
+
     /// <summary>Why the request was refused, or not forwarded whole.</summary>
     public string? Cause { get; set; }
 
@@ -71,6 +78,32 @@ internal sealed class Exchange(HttpContext context, ulong id, ProxyState state, 
             context.Response.Headers.Append("Set-Cookie", cookie);
         }
 
+        FinishHeaders();
+    }
+
+    /// <summary>Adds what every response of the route has, whoever has written it.</summary>
+    public void FinishHeaders()
+    {
+        var headers = context.Response.Headers;
+        foreach (var (name, value) in Route?.Service.ResponseHeaders ?? [])
+        {
+            // RFC 6797 forbids HSTS without TLS.
+            if (value.Length == 0)
+            {
+                headers.Remove(name);
+            }
+            else if (Client.IsHttps || !name.Equals("Strict-Transport-Security", StringComparison.OrdinalIgnoreCase))
+            {
+                headers[name] = value;
+            }
+        }
+
+        if (SessionCookies.Count > 0)
+        {
+            // The task's come last, so that it can end the session.
+            headers.SetCookie = StringValues.Concat(SessionCookies, headers.SetCookie);
+        }
+
         DecideKeepAlive();
     }
 
@@ -78,7 +111,7 @@ internal sealed class Exchange(HttpContext context, ulong id, ProxyState state, 
     /// An HTTP/1 connection ends with this response if the process is being replaced, or if the rest of the body may
     /// never come. <see cref="RequestLineReader"/> relies on the latter.
     /// </summary>
-    public void DecideKeepAlive()
+    private void DecideKeepAlive()
     {
         var hasUnreadBody = HasBody && !_isBodyRead;
         if (!IsHttp2 && (hasUnreadBody || state.IsClosing))

@@ -80,18 +80,8 @@ internal sealed class Forwarder(IHttpForwarder yarp, TimeProvider time)
         return (failure.IsOnReusedConnection || failure.IsTimeout) && last.TryAcquire() ? last : null;
     }
 
-    private static Backend? Acquire(Exchange exchange, List<Backend>? tried)
-    {
-        var balancer = exchange.Route!.Balancer;
-        while (true)
-        {
-            var backend = (tried is null ? balancer.Find(exchange.Cookie) : null) ?? balancer.Pick(tried);
-            if (backend is null || backend.TryAcquire())
-            {
-                return backend;
-            }
-        }
-    }
+    private static Backend? Acquire(Exchange exchange, List<Backend>? tried) =>
+        exchange.Route!.Balancer.Acquire(exchange.Cookie, tried);
 
     private async ValueTask<Failure?> AttemptAsync(Exchange exchange, Backend backend, bool mayReuse)
     {

@@ -9,8 +9,13 @@ internal static class ForwardingHeaders
     private static readonly string[] Reserved = ["X-Real-IP", "Forwarded", "Forwarded-For"];
 
     /// <summary>True for a header that a client must not set.</summary>
-    public static bool IsReserved(string name)
+    public static bool IsReserved(Exchange exchange, string name)
     {
+        if (exchange.Route!.Service.Identity?.Contains(name) == true)
+        {
+            return true;
+        }
+
         if (name is not ['X' or 'x' or 'F' or 'f', ..])
         {
             return false;
@@ -42,6 +47,14 @@ internal static class ForwardingHeaders
         if (!received.ContainsKey(Exchange.IdHeader))
         {
             add(headers, Exchange.IdHeader, exchange.IdText);
+        }
+
+        if (exchange.Identity is { } identity)
+        {
+            foreach (var (name, value) in identity)
+            {
+                add(headers, name, value);
+            }
         }
     }
 }

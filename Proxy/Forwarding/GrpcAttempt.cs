@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using SwarmOrleans.Contracts;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace SwarmOrleans.Proxy;
@@ -32,7 +33,7 @@ internal sealed class GrpcAttempt(Exchange exchange) : HttpTransformer
         // YARP lets a stream be quiet, and end before its request, only if its content type has no suffix.
         context.Request.ContentType = "application/grpc";
         var url = $"http://{backend.EndPointFor(exchange.Route!.Spec.TargetPort)}";
-        var error = await forwarder.SendAsync(context, url, backend.GrpcClient, Config, this);
+        var error = await forwarder.SendAsync(context, url, backend.Client, Config, this);
 
         // A task can end a call while the client's stream is open.
         var hasStatus = context.Response.Headers.GrpcStatus.Count > 0
@@ -72,7 +73,7 @@ internal sealed class GrpcAttempt(Exchange exchange) : HttpTransformer
         var headers = proxyRequest.Headers;
         foreach (var (name, _) in httpContext.Request.Headers)
         {
-            if (ForwardingHeaders.IsReserved(name) && headers.NonValidated.Contains(name))
+            if (ForwardingHeaders.IsReserved(exchange, name) && headers.NonValidated.Contains(name))
             {
                 headers.Remove(name);
             }

@@ -1,10 +1,12 @@
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
+using SwarmOrleans.Proxy.Authenticating;
 
 namespace SwarmOrleans.Proxy;
 
 /// <summary>Takes a request from its admission to its entry in the access log.</summary>
-internal sealed class RequestHandler(ProxyState state, Forwarder forwarder, Random random, TimeProvider time)
+internal sealed class RequestHandler(
+    ProxyState state, Forwarder forwarder, BasicAuthentication passwords, Random random, TimeProvider time)
 {
     public async Task HandleAsync(HttpContext context)
     {
@@ -20,11 +22,17 @@ internal sealed class RequestHandler(ProxyState state, Forwarder forwarder, Rand
 
         try
         {
-            if (Admission.Decide(exchange, state) is { } reply)
+            var reply = Admission.Decide(exchange, state);
+            if (reply is null && exchange.Route!.Spec.BasicAuth.Length > 0)
+            {
+                reply = await passwords.CheckAsync(exchange);
+            }
+
+            if (reply is not null)
             {
                 await reply.WriteAsync(exchange);
             }
-            else if (await forwarder.ForwardAsync(exchange) is { } failure)
+            else if (await ForwardAsync(exchange) is { } failure)
             {
                 await FailAsync(exchange, failure);
             }
@@ -61,6 +69,16 @@ internal sealed class RequestHandler(ProxyState state, Forwarder forwarder, Rand
         }
 
         throw new ForwardingException(failure);
+    }
+
+    private ValueTask<Failure?> ForwardAsync(Exchange exchange) =>
+        exchange.Route!.Spec.ForwardAuth.Length > 0 ? AskAndForwardAsync(exchange) : forwarder.ForwardAsync(exchange);
+
+    private async ValueTask<Failure?> AskAndForwardAsync(Exchange exchange)
+    {
+        var authentication = new ForwardAuthentication(exchange, state.Routes, time);
+        var failure = await authentication.RunAsync();
+        return authentication.IsAdmitted ? await forwarder.ForwardAsync(exchange) : failure;
     }
 
     private void Log(Exchange exchange)

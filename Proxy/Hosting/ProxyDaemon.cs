@@ -155,6 +155,7 @@ public sealed class ProxyDaemon
             Requests = { _state.Routes.TakeCounts() },
             DrainingTaskIds = { _state.Routes.DrainingTasks() },
             HandsOverPorts = _server is not null,
+            HasRouteProtection = true,
             ReplacedLibraries = { _libraries.Check(), DeletedLog() },
         };
     }

@@ -25,6 +25,9 @@ internal static class ProxyLimits
     // Below the shortest keep-alive timeout that servers offer.
     public static readonly TimeSpan BackendIdleTimeout = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The wait for an authentication service, or for the turn of a password check.</summary>
+    public static readonly TimeSpan AuthenticationTimeout = TimeSpan.FromSeconds(30);
+
     /// <summary>The longest pause in an HTTP/2 request's body.</summary>
     public static readonly TimeSpan UploadTimeout = TimeSpan.FromSeconds(60);
 

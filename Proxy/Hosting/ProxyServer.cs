@@ -8,6 +8,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using SwarmOrleans.Proxy.Authenticating;
+using SwarmOrleans.Proxy.Balancers;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace SwarmOrleans.Proxy;
@@ -18,6 +20,9 @@ internal static class ProxyServer
     public static WebApplication Create(ProxyState state, Listeners listeners, TimeProvider time)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = "/" });
+        var balancers = new ProxyHeaderReader(state, time);
+        var certificates = new CertificateChoice(state, time);
+        builder.Services.AddSingleton(_ => new PasswordChecks(time));
         builder.Services.AddHttpForwarder()
             .Configure<HostOptions>(o => o.ShutdownTimeout = ProxyLimits.ReplacedTimeout);
         builder.WebHost.UseKestrelCore().UseSockets(sockets =>
@@ -42,16 +47,18 @@ internal static class ProxyServer
             {
                 options.Protocols = HttpProtocols.Http1;
                 options.Use(listeners.CountAsync);
+                options.Use(balancers.UseAsync);
                 options.Use(RequestLineReader.UseAsync);
             });
             kestrel.Listen(listeners.Https.LocalEndPoint!, options =>
             {
                 options.Use(listeners.CountAsync);
+                options.Use(balancers.UseAsync);
                 options.Use(HandshakeReader.BeginAsync);
                 options.UseHttps(new TlsHandshakeCallbackOptions
                 {
                     HandshakeTimeout = ProxyLimits.HeaderTimeout,
-                    OnConnection = tls => ValueTask.FromResult(TlsOptionsOf(state, tls)),
+                    OnConnection = tls => ValueTask.FromResult(TlsOptionsOf(certificates, tls)),
                 });
                 options.Use(HandshakeReader.EndAsync);
                 options.Use(RequestLineReader.UseAsync);
@@ -59,13 +66,15 @@ internal static class ProxyServer
         });
         var app = builder.Build();
         var forwarder = new Forwarder(app.Services.GetRequiredService<IHttpForwarder>(), time);
-        app.Run(new RequestHandler(state, forwarder, Random.Shared, time).HandleAsync);
+        var passwords = new BasicAuthentication(app.Services.GetRequiredService<PasswordChecks>());
+        app.Run(new RequestHandler(state, forwarder, passwords, Random.Shared, time).HandleAsync);
         return app;
     }
 
-    private static SslServerAuthenticationOptions TlsOptionsOf(ProxyState state, TlsHandshakeCallbackContext tls)
+    private static SslServerAuthenticationOptions TlsOptionsOf(
+        CertificateChoice certificates, TlsHandshakeCallbackContext tls)
     {
-        if (state.Certificates.Find(tls.ClientHelloInfo.ServerName) is not { } certificate)
+        if (certificates.For(tls.ClientHelloInfo.ServerName) is not { } certificate)
         {
             throw new AuthenticationException("no certificate for this server name");
         }

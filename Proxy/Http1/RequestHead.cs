@@ -22,7 +22,7 @@ internal static class RequestHead
         buffer.WriteHeader("Host", request.Headers.Host);
         foreach (var (name, values) in request.Headers)
         {
-            if (IsForwarded(name))
+            if (IsForwarded(exchange, name))
             {
                 foreach (var value in values)
                 {
@@ -50,9 +50,9 @@ internal static class RequestHead
         buffer.Write("\r\n");
     }
 
-    private static bool IsForwarded(string name) => HttpSyntax.IsToken(name)
+    public static bool IsForwarded(Exchange exchange, string name) => HttpSyntax.IsToken(name)
         && !HttpSyntax.IsHopByHop(name)
-        && !ForwardingHeaders.IsReserved(name)
+        && !ForwardingHeaders.IsReserved(exchange, name)
         && !name.Equals("Host", StringComparison.OrdinalIgnoreCase);
 
     private static void WriteFraming(SendBuffer buffer, Exchange exchange)

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Proxy;
 
-/// <summary>Redirects to HTTPS and to another host, both in one step. Pure.</summary>
+/// <summary>Redirects to HTTPS and to another host or path, both in one step. Pure.</summary>
 internal static class Redirects
 {
     private const uint HttpPort = 80;
@@ -34,10 +34,38 @@ internal static class Redirects
         }
 
         var scheme = isHttps ? "https" : "http";
-        var host = route.IsForwarded ? exchange.Host.ToLowerInvariant() : route.Redirect;
+        var keepsHost = route.IsForwarded || route.RedirectsToPath;
+        var host = keepsHost ? exchange.Host.ToLowerInvariant() : route.Redirect;
         var suffix = port is null || port == (isHttps ? HttpsPort : HttpPort) ? "" : $":{port}";
-        var target = route.IsForwarded ? exchange.Target : exchange.ForwardedTarget;
-        var location = $"{scheme}://{host}{suffix}{target}";
-        return new Reply(StatusCodes.Status308PermanentRedirect, "") { Location = location };
+        var target = route switch
+        {
+            { IsForwarded: true } => exchange.Target,
+            { RedirectsToPath: true } => DestinationOf(route, exchange.Target),
+            _ => exchange.ForwardedTarget,
+        };
+        var location = target.StartsWith('/') ? $"{scheme}://{host}{suffix}{target}" : target;
+
+        // Browsers keep a permanent redirect, and the console's port can change.
+        var status = exchange.Route.ServiceId == ConsoleSpec.ItemId
+            ? StatusCodes.Status307TemporaryRedirect
+            : StatusCodes.Status308PermanentRedirect;
+        return new Reply(status, "") { Location = location };
+    }
+
+    // The request's query is kept unless the destination has one.
+    private static string DestinationOf(ServiceRoute route, string target)
+    {
+        var asked = Split(target);
+        var given = Split(route.Redirect);
+        var rest = route.StripPrefix ? asked.Path[route.Path.Length..] : "";
+        var path = rest.Length > 0 ? given.Path.TrimEnd('/') + rest : given.Path;
+        return path + (given.Query.Length > 0 ? given.Query : asked.Query) + given.Fragment;
+    }
+
+    private static (string Path, string Query, string Fragment) Split(string text)
+    {
+        var beforeFragment = text.Split('#')[0];
+        var path = beforeFragment.Split('?')[0];
+        return (path, beforeFragment[path.Length..], text[beforeFragment.Length..]);
     }
 }

@@ -13,6 +13,9 @@ internal sealed record Reply(int Status, string Body)
 
     public string? Location { get; init; }
 
+    /// <summary>The value of WWW-Authenticate.</summary>
+    public string? Challenge { get; init; }
+
     /// <summary>The text for the access log, if something is wrong.</summary>
     public string? Cause { get; init; }
 
@@ -57,6 +60,7 @@ internal sealed record Reply(int Status, string Body)
         response.ContentType = ContentType;
         response.ContentLength = Encoding.UTF8.GetByteCount(Body);
         response.Headers.Location = Location;
+        response.Headers.WWWAuthenticate = Challenge;
         exchange.Cause = Cause;
         if (Cause is not null)
         {
@@ -64,7 +68,7 @@ internal sealed record Reply(int Status, string Body)
             response.Headers.CacheControl = "no-store";
         }
 
-        exchange.DecideKeepAlive();
+        exchange.FinishHeaders();
         return response.WriteAsync(Body);
     }
 }

@@ -27,6 +27,19 @@ internal sealed class LoadBalancer
         return (isCanary ? null : Next(groups.Stable, ref _stableTurn, tried)) ?? Next(groups.Canaries, ref _canaryTurn, tried);
     }
 
+    /// <summary>The cookie's backend at first, or else the next one. The caller releases it.</summary>
+    public Backend? Acquire(string? cookie, List<Backend>? tried)
+    {
+        while (true)
+        {
+            var backend = (tried is null ? Find(cookie) : null) ?? Pick(tried);
+            if (backend is null || backend.TryAcquire())
+            {
+                return backend;
+            }
+        }
+    }
+
     private static Backend? Next(Backend[] backends, ref long turn, List<Backend>? tried)
     {
         var first = Interlocked.Increment(ref turn);

@@ -15,6 +15,9 @@ internal sealed class ProxyState(TimeProvider time)
 
     public AddressList TrustedProxies { get; private set; } = new([]);
 
+    /// <summary>The peers that may send the PROXY protocol.</summary>
+    public AddressList Balancers { get; private set; } = new([]);
+
     /// <summary>It gets no entries while the settings turn it off.</summary>
     public IAccessLog? AccessLog { get; set; }
 
@@ -33,14 +36,17 @@ internal sealed class ProxyState(TimeProvider time)
             {
                 _items.Add(item.Id, item);
             }
-
-            if (item.Settings is { } settings)
-            {
-                (Settings, TrustedProxies) = (settings, new AddressList(settings.TrustedProxies));
-            }
         }
 
         Certificates.Apply(changes);
         Routes.Apply(changes, request.Avoided ?? (request.IsComplete ? new AvoidedTasks() : null));
+
+        // They confirm the protection of the routes, so they come after those.
+        if (changes.FindLast(item => item.Settings is not null)?.Settings is { } settings)
+        {
+            TrustedProxies = new AddressList(settings.TrustedProxies);
+            Balancers = new AddressList(settings.ProxyProtocolFrom);
+            Settings = settings;
+        }
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Proxy.Authenticating;
 
 namespace SwarmOrleans.Proxy;
 
@@ -14,6 +15,13 @@ internal sealed class Route(ServiceRoute spec, string serviceId, LoadBalancer ba
     public string ServiceId => serviceId;
 
     public LoadBalancer Balancer => balancer;
+
+    public required RoutedService Service { get; init; }
+
+    /// <summary>Null if the secret is missing.</summary>
+    public PasswordTable? Passwords => field ??= Service.Passwords.GetValueOrDefault(spec.BasicAuth);
+
+    public IEnumerable<string> AuthHeaders => spec.AuthHeaders.Distinct(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Null allows all clients.</summary>
     public AddressList? Allowed { get; } = spec.Allow.Count == 0 ? null : new AddressList(spec.Allow);

@@ -90,15 +90,15 @@ internal sealed class RouteTable(TimeProvider time)
 
     private void SetRoutes(ProxyItem item, Entry entry, Dictionary<string, List<Route>> hosts)
     {
-        foreach (var route in entry.Spec?.Routes ?? [])
+        foreach (var route in entry.Service?.Routes ?? [])
         {
             Draft(route.Host).RemoveAll(r => r.ServiceId == item.Id);
         }
 
-        entry.Spec = item.Service;
-        foreach (var route in entry.Spec?.Routes ?? [])
+        entry.Service = item.Service is null ? null : new RoutedService(item.Service, entry.Service);
+        foreach (var route in entry.Service?.Routes ?? [])
         {
-            Draft(route.Host).Add(new Route(route, item.Id, entry.Balancer, _unreported));
+            Draft(route.Host).Add(new Route(route, item.Id, entry.Balancer, _unreported) { Service = entry.Service! });
         }
 
         List<Route> Draft(string host) =>
@@ -120,7 +120,7 @@ internal sealed class RouteTable(TimeProvider time)
         var alive = entry.Backends.Where(backend => !_suspected.Contains(backend.TaskId)).ToList();
         var preferred = alive.FindAll(backend => !_avoided.Contains(backend.TaskId));
         IReadOnlyCollection<Backend>[] ranks = [preferred, alive, entry.Backends];
-        entry.Balancer.Set(Array.Find(ranks, rank => rank.Count > 0) ?? [], entry.Spec?.CanaryPercent ?? 0);
+        entry.Balancer.Set(Array.Find(ranks, rank => rank.Count > 0) ?? [], entry.Service?.Spec.CanaryPercent ?? 0);
 
         // Only now does a retry find another backend.
         foreach (var backend in entry.Backends)
@@ -135,7 +135,7 @@ internal sealed class RouteTable(TimeProvider time)
         {
             var entry = _services[id];
             Balance(entry);
-            if (entry is { Spec: null, Backends.Count: 0 })
+            if (entry is { Service: null, Backends.Count: 0 })
             {
                 _services.Remove(id);
             }
@@ -156,7 +156,7 @@ internal sealed class RouteTable(TimeProvider time)
 
     private sealed class Entry
     {
-        public ProxyService? Spec { get; set; }
+        public RoutedService? Service { get; set; }
 
         public HashSet<Backend> Backends { get; } = [];
 

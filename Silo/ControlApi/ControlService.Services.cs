@@ -24,6 +24,7 @@ public sealed partial class ControlService
                     LabelWarnings.Of(services.Current, service.Spec),
                     RouteQueries.WarningsOf(before, service.Spec),
                     VolumeWarnings.OfService(before, service),
+                    await ConfirmProtectionAsync(service, context),
                 },
             };
         });
@@ -77,6 +78,7 @@ public sealed partial class ControlService
                 access,
                 scale,
                 VolumeWarnings.OfService(before, service),
+                await ConfirmProtectionAsync(service, context),
             },
         };
     });
@@ -96,4 +98,7 @@ public sealed partial class ControlService
             response.Statuses.AddRange(await services.ListStatusesAsync(request.Services, context.CancellationToken));
             return response;
         });
+
+    private async Task<string[]> ConfirmProtectionAsync(Service service, ServerCallContext context) =>
+        protection is null ? [] : await protection.ConfirmAsync([service.Id], context.CancellationToken);
 }

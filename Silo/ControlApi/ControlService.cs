@@ -1,4 +1,5 @@
 using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Rpc;
 using ControlRpc = SwarmOrleans.Contracts.Control;
 
@@ -16,7 +17,8 @@ public sealed partial class ControlService(
     Configs configs,
     Volumes volumes,
     Extensions extensions,
-    ExtensionResources resources) : ControlRpc.ControlBase
+    ExtensionResources resources,
+    ProtectionCheck? protection = null) : ControlRpc.ControlBase
 {
     private static Task<T> AnswerAsync<T>(Func<Task<T>> call) => UseCaseErrors.AnswerAsync(call);
 }

@@ -3,6 +3,7 @@ using SwarmOrleans.Control;
 using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Silo.Features;
 using SwarmOrleans.Silo.Images;
+using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Planning;
 
 namespace SwarmOrleans.Silo.Deploying;
@@ -26,6 +27,7 @@ internal static class DeploymentServices
     private static StackService StackServiceOf(IServiceProvider s) =>
         new(s.Get<StackDeployments>(), s.Get<StackRemovals>(), s.Get<ServicePlanner>())
         {
+            Protection = s.Get<ProtectionCheck>(),
             Copier = s.Get<ManagerOptions>().Registries is { } connect
                 ? new RegistryCopier(s.Store(), s.Get<ImagePushes>(), s.Get<BlobReplica>().Leases, connect, s.Time())
                 : null,

@@ -2,6 +2,7 @@ using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Silo.Images;
+using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Silo.Rpc;
 
@@ -12,6 +13,8 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
 {
     /// <summary>Null when this manager asks no registries.</summary>
     internal RegistryCopier? Copier { get; init; }
+
+    internal ProtectionCheck? Protection { get; init; }
 
     /// <inheritdoc />
     public override Task<BeginDeploymentResponse> BeginDeployment(
@@ -45,6 +48,11 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
             : await stacks.ReleaseAsync(request, context.CancellationToken);
         var changes = deployed.Changes;
         var dangers = deployed.Warnings;
+        if (Protection is not null && !request.DryRun)
+        {
+            warnings.AddRange(await Protection.ConfirmAsync([.. changes.Select(c => c.Id)], context.CancellationToken));
+        }
+
         return new DeployStackResponse
         {
             Changes = { changes },

@@ -12,6 +12,12 @@ internal sealed class AssignedRoutes(string nodeId, RouteSubscriptions subscript
     /// <summary>The network key with this ID stands for all routes.</summary>
     public const string Topic = "_routes";
 
+    private static readonly NetworkKey SettingsKey = new(ObjectKind.IngressConfig, IngressConfig.RowId);
+    private static readonly NetworkKey ConsoleKey = new(ObjectKind.IngressConfig, ConsoleSpec.ItemId);
+
+    // By the service's id, as it was sent.
+    private readonly Dictionary<string, ulong> _protections = [];
+
     // Null while the node runs no proxy.
     private Dictionary<NetworkKey, ProxyItem>? _sent;
 
@@ -19,6 +25,7 @@ internal sealed class AssignedRoutes(string nodeId, RouteSubscriptions subscript
     public static bool IsAffectedBy(StoreChange change) => change.Kind switch
     {
         ObjectKind.HostCertificate => true,
+        ObjectKind.Secret => change.Action == ChangeAction.Create,
         ObjectKind.Service => ProxyItems.RoutesOf((Service?)change.Old).Count + ProxyItems.RoutesOf((Service?)change.New).Count > 0,
         ObjectKind.Task => (change.New ?? change.Old) is SwarmTask { Endpoint.Spec.RouteTransport: not RouteTransport.None },
         ObjectKind.Node => ReachOf((Node?)change.Old) != ReachOf((Node?)change.New),
@@ -41,10 +48,26 @@ internal sealed class AssignedRoutes(string nodeId, RouteSubscriptions subscript
             subscriptions.Join(reader);
         }
 
-        foreach (var key in (keys ?? [new NetworkKey(ObjectKind.Network, Topic)]).SelectMany(k => Expand(view, k)).Distinct().ToList())
+        var expanded = (keys ?? [new NetworkKey(ObjectKind.Network, Topic)]).SelectMany(k => Expand(view, k));
+        var dirty = expanded.Distinct().ToList();
+        foreach (var key in dirty.Where(key => key.Kind != ObjectKind.IngressConfig))
         {
-            var item = OlderProxies.ItemFor(node, ProxyItems.Of(view, view.Find(key.Kind, key.Id)));
+            var stored = view.Find(key.Kind, key.Id);
+            var item = OlderProxies.ItemFor(node, ProxyItems.Of(view, stored));
             Send(key, item is { Backend.IsOverlay: true } && !node.UsesSwarmdOverlay() ? null : item, changes);
+            _protections.Remove(key.Id);
+            if (ProtectionDigest.Of(stored as Service) is { } digest)
+            {
+                _protections.Add(key.Id, digest);
+            }
+        }
+
+        if (dirty.Exists(key => key.Kind is ObjectKind.IngressConfig or ObjectKind.Service))
+        {
+            var settings = ProxyItems.Of(view, config)!;
+            settings.Settings.Protections.AddRange(_protections.Values.Order());
+            Send(ConsoleKey, ProxyItems.OfConsole(config), changes);
+            Send(SettingsKey, settings, changes);
         }
     }
 
@@ -53,6 +76,7 @@ internal sealed class AssignedRoutes(string nodeId, RouteSubscriptions subscript
         if (_sent is not null)
         {
             _sent = null;
+            _protections.Clear();
             subscriptions.Leave(reader);
         }
     }
@@ -70,6 +94,9 @@ internal sealed class AssignedRoutes(string nodeId, RouteSubscriptions subscript
             .. view.All<HostCertificate>().Select(KeyOf), .. view.Services.HoldingKey(StoreKeys.UseOfRoutes).SelectMany(s => Expand(view, KeyOf(s))),
         ],
         ObjectKind.Service when _sent!.ContainsKey(key) || ProxyItems.RoutesOf(view.Find<Service>(key.Id)).Count > 0 => view.Tasks.OfService(key.Id).Select(KeyOf).Append(key),
+        ObjectKind.Secret when _protections.Count > 0 && view.Find<Secret>(key.Id) is { } secret =>
+            view.Services.HoldingKey(StoreKeys.RouteSecret(secret.Spec.Annotations.Name)).Select(KeyOf),
+        ObjectKind.Secret => [],
         ObjectKind.Node => view.Tasks.OfNode(key.Id).Select(KeyOf),
         _ => [key],
     };

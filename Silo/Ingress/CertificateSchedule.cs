@@ -1,3 +1,4 @@
+using System.Net;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
@@ -68,7 +69,8 @@ internal static class CertificateSchedule
 
     /// <summary>The next order or renewal check.</summary>
     public static DateTimeOffset DueAt(HostCertificate row, IngressConfig config, DateTimeOffset now) =>
-        OrderAt(row) > now ? Min(OrderAt(row), row.RenewalCheckAt?.ToDateTimeOffset() ?? DateTimeOffset.MaxValue)
+        row.Directory.Length == 0 && row.LocalCaVersion != config.LocalCaVersion ? now
+        : OrderAt(row) > now ? Min(OrderAt(row), row.RenewalCheckAt?.ToDateTimeOffset() ?? DateTimeOffset.MaxValue)
         : row is { Directory.Length: > 0, OrderKey: "" } ? BudgetAt(config)
         : now;
 
@@ -86,6 +88,7 @@ internal static class CertificateSchedule
             Id = row.Id,
             Meta = row.Meta,
             Directory = row.Directory,
+            IsForConsole = row.IsForConsole,
             Chain = chain,
             Key = key,
             NotAfter = certificate.NotAfter.ToTimestamp(),
@@ -112,7 +115,10 @@ internal static class CertificateSchedule
     {
         var next = new HostCertificate(row) { LastError = string.Concat(error.Message.Take(MaxErrorLength).Select(c => char.IsControl(c) ? ' ' : c)), RenewalCheckAt = null };
         TimeSpan backoff, minimum;
-        if (error.IsRefusal)
+
+        // A limit on requests is no verdict on an order that exists.
+        var isThrottled = error.Status == HttpStatusCode.TooManyRequests && row.OrderUrl.Length > 0;
+        if (error.IsRefusal && !isThrottled)
         {
             (next.Failures, next.TransientFailures, next.OrderUrl, next.OrderKey) = (row.Failures + 1, 0, "", "");
             backoff = next.Failures > 45 ? Day : TimeSpan.FromMinutes(Math.Min(Math.Pow(5, row.Failures), 240));

@@ -12,6 +12,8 @@ internal static class IngressServices
     {
         services.AddSingleton<IProxyStatuses, ProxyStatuses>();
         services.AddSingleton<IngressSettings>();
+        services.AddSingleton<ProtectionProbe>();
+        services.AddSingleton(s => new ProtectionCheck(s.Replica(), s.Get<ProtectionProbe>().AskAsync, s.Time()));
         services.AddRpc<IngressService>();
         services.AddRpc<AccessLogService>();
         services.AddLeaderLoop((store, s) => new RouteCertificateLoop(

@@ -28,7 +28,14 @@ internal sealed class ProxyStatuses(ISwarmStore store, INodeStreams streams, Tim
         await Parallel.ForAsync(0, nodes.Count, new ParallelOptions { MaxDegreeOfParallelism = Parallelism, CancellationToken = cancellationToken }, async (i, stop) =>
         {
             var status = await AskAsync(nodes[i].Id, stop);
-            statuses[i] = new ProxyStatus { NodeId = nodes[i].Id, Hostname = nodes[i].DisplayName(), Problem = string.Concat(status.Problem.Take(MaxProblemLength)), Settings = status.Settings };
+            statuses[i] = new ProxyStatus
+            {
+                NodeId = nodes[i].Id,
+                Hostname = nodes[i].DisplayName(),
+                Problem = string.Concat(status.Problem.Take(MaxProblemLength)),
+                Settings = status.Settings,
+                HasRouteProtection = status.HasRouteProtection,
+            };
         });
         return [.. statuses.OrderBy(s => s.Hostname, StringComparer.Ordinal)];
     }

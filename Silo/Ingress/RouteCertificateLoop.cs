@@ -25,15 +25,26 @@ internal sealed class RouteCertificateLoop(ISwarmStore store, IProxyStatuses pro
         from host in RouteQueries.TlsHosts(view)
         let source = RouteQueries.CertificateOf(view, host).Source
         where source is Source.Acme or Source.LocalCa
-        let stored = view.Find<HostCertificate>(host)
-        select source == Source.Acme
+        select RowOf(view, host, source, now);
+
+    // A host that moves between the console and routes starts afresh: proxies must never have the console's key.
+    private static HostCertificate RowOf(StoreView view, string host, Source source, DateTimeOffset now)
+    {
+        var isConsole = host == ConsoleSettings.SpecOf(view)?.Host;
+        var stored = view.Find<HostCertificate>(host) is { } found && found.IsForConsole == isConsole ? found : null;
+        var row = source == Source.Acme
             ? CertificateSchedule.For(host, stored, view.IngressConfig!, now)
             : CertificateSchedule.For(host, stored, "");
+        return isConsole ? new HostCertificate(row) { IsForConsole = true } : row;
+    }
 
     private static HostCertificate IssueLocally(HostCertificate row, IngressConfig config, DateTimeOffset now)
     {
         var key = ServerCertificate.NewKey();
-        return CertificateSchedule.Issued(row, new LocalCa(config.LocalCaCertificate, config.LocalCaKey).Issue(row.Id, key, now), key, now);
+        var chain = new LocalCa(config.LocalCaCertificate, config.LocalCaKey).Issue(row.Id, key, now);
+        var issued = CertificateSchedule.Issued(row, chain, key, now);
+        issued.LocalCaVersion = config.LocalCaVersion;
+        return issued;
     }
 
     private static IEnumerable<HostCertificate> LocalIssues(

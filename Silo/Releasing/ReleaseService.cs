@@ -2,13 +2,15 @@ using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Control.Releases;
+using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Silo.Rpc;
 
 namespace SwarmOrleans.Silo.Releasing;
 
 /// <summary>Releases over gRPC.</summary>
-public sealed class ReleaseService(StackReleases releases, StackDeployments stacks, ServicePlanner planner)
+public sealed class ReleaseService(
+    StackReleases releases, StackDeployments stacks, ServicePlanner planner, ProtectionCheck? protection = null)
     : ReleaseControl.ReleaseControlBase
 {
     /// <inheritdoc />
@@ -48,6 +50,12 @@ public sealed class ReleaseService(StackReleases releases, StackDeployments stac
             Warnings = { VolumeWarnings.OfStack(rollback.View, result.Changes), stacks.WarningsOf(result.Changes) },
         };
         response.Warnings.AddRange(result.Warnings);
+        if (protection is not null && !request.DryRun)
+        {
+            var ids = result.Changes.Select(change => change.Id).ToList();
+            response.Warnings.AddRange(await protection.ConfirmAsync(ids, cancellationToken));
+        }
+
         if (rollback.Target.Outcome != Release.Types.Outcome.Succeeded)
         {
             response.Warnings.Add($"release {rollback.Target.Number} has not succeeded");

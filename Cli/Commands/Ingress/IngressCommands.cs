@@ -42,7 +42,16 @@ internal static class IngressCommands
                 count = await WaitAsync(client, info.Spec, withoutLog, cancellationToken);
             }
 
-            globals.WriteResult(result, info, count == 0 ? "enabled" : $"serving ports {info.Spec.HttpPort} and {info.Spec.HttpsPort} on {count} node{(count == 1 ? "" : "s")}");
+            var nodes = count == 1 ? "1 node" : $"{count} nodes";
+            var ports = $"{info.Spec.HttpPort} and {info.Spec.HttpsPort}";
+            var text = count == 0 ? "enabled" : $"serving ports {ports} on {nodes}";
+            if (count > 0 && info.Spec.Console is { } console && result.GetValue<string>("--console") is not null)
+            {
+                info = await ConsoleReport.WaitAsync(client, TimeProvider.System, cancellationToken);
+                text += $"\nthe console is at {console.Url}; create a token with \"swarmctl access create NAME\"";
+            }
+
+            globals.WriteResult(result, info, text);
         });
         return command;
     }
@@ -80,6 +89,9 @@ internal static class IngressCommands
 
             var summary = new Summary().Add("Enabled", spec.Enabled ? "true" : "false").Add("HTTP port", $"{spec.HttpPort}").Add("HTTPS port", $"{spec.HttpsPort}")
                 .Add("Listen address", spec.ListenAddress).Add("Constraints", string.Join(", ", spec.Constraints)).Add("Trusted proxies", string.Join(", ", spec.TrustedProxies))
+                .Add("PROXY protocol from", string.Join(", ", spec.ProxyProtocolFrom))
+                .Add("Default SNI", spec.DefaultSni)
+                .Add("Console", ConsoleReport.Describe(info))
                 .Add("ACME directory", spec.Acme?.Directory).Add("ACME email", spec.Acme?.Email)
                 .Add("ACME EAB key id", spec.Acme?.EabKeyId)
                 .Add("Certificates", string.Join(", ", spec.CertificateSecrets))
@@ -124,6 +136,11 @@ internal static class IngressCommands
         if (request.Spec.DisableAccessLog)
         {
             needed.Add(NodeCapabilities.AccessLog);
+        }
+
+        if (request.RotateLocalCa || request.Spec is { NeedsCurrentProxies: true } or { Console: not null })
+        {
+            needed.Add(NodeCapabilities.EdgeOptions);
         }
 
         var acme = request.Spec.Acme;
@@ -188,11 +205,17 @@ internal static class IngressCommands
             return proxy.Problem;
         }
 
+        if (spec.NeedsCurrentProxies && !proxy.HasRouteProtection)
+        {
+            return "it ignores --proxy-protocol-from and --default-sni: upgrade swarmd there";
+        }
+
+        var hasEdge = actual.ProxyProtocolFrom.Equals(spec.ProxyProtocolFrom) && actual.DefaultSni == spec.DefaultSni;
         var hasPorts = actual.HttpPort == spec.HttpPort
             && actual.HttpsPort == spec.HttpsPort
             && actual.ListenAddress == spec.ListenAddress;
         var hasLogSetting = actual.DisableAccessLog == spec.DisableAccessLog || withoutLog.Contains(proxy.NodeId);
-        var isCurrent = hasPorts && hasLogSetting && actual.TrustedProxies.Equals(spec.TrustedProxies);
+        var isCurrent = hasPorts && hasEdge && hasLogSetting && actual.TrustedProxies.Equals(spec.TrustedProxies);
         return isCurrent ? null : "it has the previous settings";
     }
 }

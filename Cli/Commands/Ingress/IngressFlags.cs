@@ -9,6 +9,7 @@ namespace SwarmOrleans.Cli.Commands;
 internal sealed class IngressFlags
 {
     private const string None = "none", LetsEncrypt = "https://acme-v02.api.letsencrypt.org/directory";
+    private const uint ConsolePort = 8443;
 
     private readonly List<(Option Option, Action<ParseResult, IngressSpec> Apply)> _flags = [];
 
@@ -20,6 +21,11 @@ internal sealed class IngressFlags
     private readonly Option<bool> _reissue = new("--reissue")
     {
         Description = "replace the valid certificates of former ACME directories now",
+    };
+
+    private readonly Option<bool> _rotateLocalCa = new("--rotate-local-ca")
+    {
+        Description = "replace the CA of .localhost and .internal names; clients then need the new root",
     };
 
     public IngressFlags(Command command)
@@ -38,14 +44,30 @@ internal sealed class IngressFlags
             "key id of the external account binding that the CA requires; none removes it",
             SetKeyId);
         List("--certificate", "secret with a PEM certificate chain and its key", s => s.CertificateSecrets);
+        Add<string>(
+            "--console",
+            $"HOST[:PORT] at which the managers serve the web console, port {ConsolePort} by default; none stops that",
+            (s, v) => s.Console = ConsoleOf(v));
         List("--constraint", "run the proxy only on nodes that match, such as node.labels.edge==true", s => s.Constraints);
+        Add<string>(
+            "--default-sni",
+            "host whose certificate clients without SNI get; none refuses them, the default",
+            (s, v) => s.DefaultSni = v == None ? "" : v.ToLowerInvariant());
         Add<string>("--http-port", "80 by default", (s, v) => s.HttpPort = Port("--http-port", v));
         Add<string>("--https-port", "443 by default", (s, v) => s.HttpsPort = Port("--https-port", v));
         Add<string>("--listen-address", "IP address to listen on; :: for all, the default", (s, v) => s.ListenAddress = v == "::" ? "" : v);
-        List("--trusted-proxy", "address or CIDR range of a load balancer whose X-Forwarded-For is believed", s => s.TrustedProxies);
+        List(
+            "--proxy-protocol-from",
+            "address or CIDR range of a load balancer that sends the PROXY protocol",
+            s => s.ProxyProtocolFrom);
+        List(
+            "--trusted-proxy",
+            "address or CIDR range of an HTTP proxy whose X-Forwarded-For is believed, never of one that passes TCP on",
+            s => s.TrustedProxies);
         _flags.ForEach(f => command.Add(f.Option));
         command.Add(_hmacKeyFile);
         command.Add(_reissue);
+        command.Add(_rotateLocalCa);
     }
 
     /// <summary>The request that enables the proxy with the stored settings and the given flags.</summary>
@@ -56,6 +78,7 @@ internal sealed class IngressFlags
             Spec = new IngressSpec(stored.Spec) { Enabled = true },
             SpecVersion = stored.SpecVersion,
             Reissue = result.GetValue(_reissue),
+            RotateLocalCa = result.GetValue(_rotateLocalCa),
         };
         Apply(result, request.Spec);
         if (result.GetValue(_hmacKeyFile) is { } file)
@@ -65,6 +88,14 @@ internal sealed class IngressFlags
 
         return request;
     }
+
+    private static ConsoleSpec? ConsoleOf(string text) => text.ToLowerInvariant().Split(':') switch
+    {
+        [None] => null,
+        [var host] => new ConsoleSpec { Host = host, Port = ConsolePort },
+        [var host, [not '/', ..] port] => new ConsoleSpec { Host = host, Port = Port("--console", port) },
+        _ => throw new InvalidValueException("--console", text, "must be HOST or HOST:PORT, without a scheme"),
+    };
 
     private static void SetKeyId(IngressSpec spec, string keyId)
     {

@@ -1,3 +1,4 @@
+using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Compose.Yaml;
 using SwarmOrleans.Contracts;
@@ -57,6 +58,7 @@ internal sealed class ServiceReader(string stack, DeclaredObjects declared, Stac
         spec.Task.Container.PidsLimit = ResourceReader.Processes(limits, service);
         limits?.End();
         spec.Annotations.Labels[StackNames.ImageLabel] = image;
+        Routes.RenameSecrets(spec, declared.RouteSecretName);
         DeployReader.SetMode(spec, deploy, service.Whole("scale"));
         deploy.End();
         if (service.IsProject)

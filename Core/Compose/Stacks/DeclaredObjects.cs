@@ -67,6 +67,9 @@ internal sealed class DeclaredObjects
         return new ConfigReference { ConfigName = NameOf("config", key, value.Location, _configs), File = file };
     }
 
+    /// <summary>A route can also name a secret of the swarm that the file does not declare.</summary>
+    public string RouteSecretName(string key) => _secrets.GetValueOrDefault(key)?.Name ?? key;
+
     public string ConfigName(string key, SourceLocation location) => NameOf("config", key, location, _configs);
 
     /// <summary>Gives a mount the name, labels and driver of its volume.</summary>

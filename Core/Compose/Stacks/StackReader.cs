@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Compose.Merging;
 using SwarmOrleans.Compose.Services;
 using SwarmOrleans.Compose.Variables;
@@ -53,6 +54,7 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
 
         // Compose does not read the files of secrets and configs that no enabled service uses.
         var secrets = services.SelectMany(s => s.Task.Container.Secrets).Select(s => s.SecretName).ToHashSet(StringComparer.Ordinal);
+        secrets.UnionWith(services.SelectMany(Routes.LabelledSecrets));
         var configs = services.SelectMany(s => s.Task.Container.Configs).Select(c => c.ConfigName).ToHashSet(StringComparer.Ordinal);
         return new Stack(
             [.. declared.UsedNetworks.Select(n => NetworkReader.Read(stack, n))],

@@ -129,6 +129,18 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Routes.Any(RouteSyntax.NeedsRouteOptions),
     };
 
+    /// <summary>Managers and proxies know these, and managers keep protection in an automatic rollback.</summary>
+    public static NodeCapability RouteAuthentication { get; } =
+        new("route-authentication", "authentication, response headers and path redirects of routes")
+        {
+            IsUsedByService = spec => spec.Routes.Any(route => route.IsAuthenticated || route.RedirectsToPath)
+                || spec.Annotations?.Labels.Keys.Any(RouteOptionSyntax.IsHeaderLabel) == true,
+        };
+
+    /// <summary>Managers and proxies know these ingress settings. An older manager gives proxies every key.</summary>
+    public static NodeCapability EdgeOptions { get; } =
+        new("edge-options", "--console, --default-sni, --proxy-protocol-from and --rotate-local-ca");
+
     /// <summary>Proxies keep an access log, agents serve it, and managers merge those.</summary>
     public static NodeCapability AccessLog { get; } = new("access-log", "the access log");
 
@@ -227,6 +239,8 @@ public static class NodeCapabilities
         BackupPresets,
         BindBackups,
         RouteOptions,
+        RouteAuthentication,
+        EdgeOptions,
         AccessLog,
         PeerProbes,
         Conditions,

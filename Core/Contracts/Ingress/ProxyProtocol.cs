@@ -15,6 +15,9 @@ public static class ProxyProtocol
     /// <summary>Every proxy answers this path on its HTTP port with the ACME thumbprint, which identifies the swarm.</summary>
     public const string ProbePath = "/.well-known/swarmorleans-ingress";
 
+    /// <summary>Followed by a digest in decimal, it tells whether the proxy has applied that protection.</summary>
+    public const string ProtectionProbe = ProbePath + "?protection=";
+
     /// <summary>
     /// Proxies connect to a task at its node's address from this port and above. Linux gives those to no other client
     /// by default, so the task's agent knows which connections to wait for.

@@ -6,8 +6,12 @@ namespace SwarmOrleans.Contracts;
 /// <summary>The rules for the hosts, paths and address ranges of routes.</summary>
 public static class RouteSyntax
 {
-    /// <summary>The rule for the value of <see cref="ServiceRoute.Redirect"/>.</summary>
+    /// <summary>The rule for a host in <see cref="ServiceRoute.Redirect"/>.</summary>
     public const string RedirectRule = "redirect must be a host name such as example.com, without scheme, port or path";
+
+    /// <summary>The whole rule for that value.</summary>
+    public const string DestinationRule = RedirectRule + "; or a path such as /new, or a URL with a path such as "
+        + "https://example.com/, in at most 1024 ASCII characters";
 
     /// <summary>The rule that the route breaks; null if it is valid.</summary>
     public static string? ErrorOf(ServiceRoute route)
@@ -32,8 +36,9 @@ public static class RouteSyntax
             { StripPrefix: true, Path: "" } => "strip-prefix needs a path",
             _ when route.Allow.Any(range => ParseRange(range) is null) =>
                 "allow must be an IP address or a CIDR range such as 10.0.0.0/8",
+            _ when RouteOptionSyntax.AuthenticationErrorOf(route) is { } error => error,
             { IsForwarded: true } => null,
-            _ when !IsHost(route.Redirect) => RedirectRule,
+            _ when !IsHost(route.Redirect) && !RouteOptionSyntax.IsDestination(route.Redirect) => DestinationRule,
             _ when route.Redirect == route.Host => "redirect must name another host",
             { Sticky: true } or { Compress: true } => "a redirect reaches no task, so it cannot be sticky or compress",
             _ => null,
@@ -75,7 +80,7 @@ public static class RouteSyntax
         return IPNetwork.TryParse(first == text ? $"{text}/{address.GetAddressBytes().Length * 8}" : text, out var range) ? range : null;
     }
 
-    private static bool IsPath(string path) => path.Length <= 256 && path.Split('/') is ["", .. var segments]
+    internal static bool IsPath(string path) => path.Length <= 256 && path.Split('/') is ["", .. var segments]
         && Array.TrueForAll(segments, s => s is not ("" or "." or "..") && s.All(c => IsAlphanumeric(c) || c is '-' or '.' or '_' or '~'));
 
     private static bool IsAlphanumeric(char c) => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c);

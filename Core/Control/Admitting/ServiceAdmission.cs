@@ -25,6 +25,9 @@ internal static class ServiceAdmission
         SpecRules.RequireAddressesAndRoutes,
         PortRule.Apply,
         SpecRules.RequireReferences,
+        AuthenticationRules.RequirePasswords,
+        AuthenticationRules.PinAuthRoutes,
+        RedirectLoops.RequireExit,
 
         // These protect what runs, and its data.
         MigrationRules.ProtectHeldUpdates,
@@ -36,6 +39,8 @@ internal static class ServiceAdmission
         DataRules.WarnOfLeftVolumes,
         DroppedLabelRule.Apply,
         TwinRules.Warn,
+        ProtectionWarnings.WarnOfRemovals,
+        ProtectionWarnings.WarnOfBypasses,
     ];
 
     /// <exception cref="UseCaseException">A rule refuses it.</exception>

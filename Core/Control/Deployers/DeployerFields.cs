@@ -14,6 +14,7 @@ internal static class DeployerFields
         (Annotations.Descriptor, "name labels"),
         (ServiceSpec.Descriptor, "annotations task replicated global replicated_job global_job update rollback endpoint rebalance depends_on schedule autoscale routes min_ready"),
         (ServiceRoute.Descriptor, "host path target_port sticky strip_prefix allow plain_http redirect compress"),
+        (ServiceRoute.Descriptor, "basic_auth forward_auth auth_headers"),
         (ReplicatedService.Descriptor, "replicas"),
         (ReplicatedJob.Descriptor, "max_concurrent total_completions"),
         (UpdateConfig.Descriptor, "parallelism delay failure_action monitor max_failure_ratio order progress_deadline canary"),

@@ -58,6 +58,11 @@ internal sealed partial class DeployerSpecs(StoreView view, string stack)
         Require(spec.Task.Placement?.Constraints.Contains(ContainersOnly) == true, $"use a spec without the constraint {ContainersOnly}, which its next update adds");
         Require(view.All<Node>().Any(n => n.Description is not null && !n.Description.RunsProcesses()), "run process tasks, and no node has a Docker engine");
         spec.Routes.ToList().ForEach(route => DeployerHosts.Require(view, _grants, route.Host));
+        foreach (var name in RouteProtection.SecretsOf(spec))
+        {
+            RequireUsable(GrantKind.Secret, view.FindByName<Secret>(name));
+        }
+
         foreach (var port in spec.Endpoint?.Ports ?? [])
         {
             _grants.Require(GrantKind.Port, port.PublishedPort == 0 ? GrantRules.DynamicPort : $"{port.PublishedPort}");

@@ -60,6 +60,7 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
 
             next.SecretCertificates.Clear();
             next.SecretCertificates.AddRange(spec.CertificateSecrets.Select(name => CertificateIn(view, name)).DistinctBy(c => c.SecretId));
+            ApplyEdgeOptions(view, next, request.RotateLocalCa);
             var transaction = next.SecretCertificates.Aggregate(new StoreTransaction(), (t, c) => t.RequireExists<Secret>(c.SecretId));
             return view.IngressConfig is null ? transaction.Create(next) : transaction.Update(next);
         }
@@ -94,7 +95,50 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
         }
     }
 
-    private static uint[] PortsOf(IngressSpec? spec) => spec is { Enabled: true } ? [spec.HttpPort, spec.HttpsPort] : [];
+    /// <summary>Whether an older manager would ignore a setting, or give the console's key to proxies.</summary>
+    internal static bool NeedEdgeOptions(StoreView view, IngressConfig? config) =>
+        config?.Spec is { NeedsCurrentProxies: true } or { Console: not null }
+        || view.All<HostCertificate>().Any(row => row.IsForConsole);
+
+    /// <summary>Null unless the settings name a default host that gets no certificate.</summary>
+    internal static string? DefaultSniErrorOf(StoreView view, IngressConfig config)
+    {
+        var host = config.Spec.DefaultSni;
+        var wildcard = RouteSyntax.WildcardOf(host);
+        var isCovered = host.Length == 0
+            || config.SecretCertificates.Any(certificate => certificate.Covers(host))
+            || RouteQueries.All(view).Any(route => !route.PlainHttp && (route.Host == host || route.Host == wildcard));
+        return isCovered ? null : $"{host} has neither an HTTPS route nor a certificate from --certificate";
+    }
+
+    private static uint[] PortsOf(IngressSpec? spec) => spec switch
+    {
+        { Enabled: true, Console: { } console } => [spec.HttpPort, spec.HttpsPort, console.Port],
+        { Enabled: true } => [spec.HttpPort, spec.HttpsPort],
+        _ => [],
+    };
+
+    private void ApplyEdgeOptions(StoreView view, IngressConfig next, bool rotatesLocalCa)
+    {
+        if (rotatesLocalCa || NeedEdgeOptions(view, next))
+        {
+            ManagerCapabilities.Require(view, NodeCapabilities.EdgeOptions);
+        }
+
+        ConsoleSettings.RequireFreeHost(view, next.Spec);
+        if (next.Spec.DefaultSni != view.IngressConfig?.Spec.DefaultSni && DefaultSniErrorOf(view, next) is { } error)
+        {
+            throw UseCaseException.Precondition($"default_sni: {error}");
+        }
+
+        if (rotatesLocalCa)
+        {
+            var ca = LocalCa.Create(time.GetUtcNow());
+            next.LocalCaCertificate = ca.Certificate;
+            next.LocalCaKey = ca.Key;
+            next.LocalCaVersion++;
+        }
+    }
 
     private IngressInfo InfoOf(StoreView view, IngressConfig? config) => config is null
         ? new IngressInfo { Spec = new IngressSpec { HttpPort = 80, HttpsPort = 443 } }
@@ -103,6 +147,7 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
             Spec = config.Spec,
             SpecVersion = config.SpecVersion,
             LocalCaCertificate = config.LocalCaCertificate,
+            Console = ConsoleSettings.StatusOf(view),
             FormerCertificates = { KeptCertificates.Summarize(view, config, time.GetUtcNow()) },
         };
 

@@ -51,6 +51,11 @@ internal static class IngressSpecValidator
             _ when spec.HttpPort == spec.HttpsPort => "https_port: must differ from the HTTP port",
             { ListenAddress: not "" and var address } when address.Contains('/', StringComparison.Ordinal) || RouteSyntax.ParseRange(address) is null => "listen_address: must be an IP address",
             _ when spec.TrustedProxies.FirstOrDefault(p => RouteSyntax.ParseRange(p) is null) is { } proxy => $"trusted_proxies: '{proxy}' is not an IP address or a CIDR range",
+            _ when spec.ProxyProtocolFrom.FirstOrDefault(p => RouteSyntax.ParseRange(p) is null) is { } peer =>
+                $"proxy_protocol_from: '{peer}' is not an IP address or a CIDR range",
+            { DefaultSni: not "" } when !RouteSyntax.IsHost(spec.DefaultSni) =>
+                "default_sni: must be a DNS name in lower case such as shop.example.com",
+            _ when ConsoleSettings.ErrorOf(spec) is { } console => console,
             _ => spec.Acme is null ? null : ErrorOf(spec.Acme),
         };
         TaskSpecValidator.ValidatePlacement(error is null ? new Placement { Constraints = { spec!.Constraints } } : throw UseCaseException.Invalid(error));

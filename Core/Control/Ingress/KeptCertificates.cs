@@ -38,10 +38,11 @@ public static class KeptCertificates
         var rows = RouteQueries.All(view)
             .Where(route => !route.PlainHttp)
             .Select(route => route.Host)
-            .Distinct()
+            .Union(config.Spec.Console is { } console ? [console.Host] : [])
             .Select(host => view.Find<HostCertificate>(host))
             .OfType<HostCertificate>()
-            .Where(row => IsFormer(row, config) && !config.SecretCertificates.Any(c => c.Covers(row.Id)))
+            .Where(row => IsFormer(row, config))
+            .Where(row => row.IsForConsole || !config.SecretCertificates.Any(c => c.Covers(row.Id)))
             .Where(row => config.Reissue || KeptUntil(row, config, now) is not null);
         var summaries = rows.GroupBy(IssuerOf).Select(group => new FormerCertificates
         {

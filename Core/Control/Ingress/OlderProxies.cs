@@ -3,10 +3,13 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
-/// <summary>Proxy nodes without <see cref="NodeCapabilities.RouteOptions"/>. Pure.</summary>
+/// <summary>Proxies of earlier releases, which ignore the fields that they do not know. Pure.</summary>
 public static class OlderProxies
 {
     private const int MaxNames = 5;
+
+    // No address is in a range that cannot be parsed.
+    private const string Nobody = "nobody";
 
     /// <summary>The item without the redirects that the node would take for ordinary routes.</summary>
     public static ProxyItem? ItemFor(Node node, ProxyItem? item)
@@ -23,27 +26,66 @@ public static class OlderProxies
         return known;
     }
 
-    /// <summary>The first few of their names, empty if there are none. The nodes are scanned at most once.</summary>
-    internal static Lazy<string> NamesIn(StoreView view) => new(() =>
+    /// <summary>
+    /// An older proxy answers 403 for what it cannot serve safely. That depends on no node's version, since a process
+    /// can be older than its agent.
+    /// </summary>
+    internal static ProxyService ServiceWith(IReadOnlyList<ServiceRoute> routes)
     {
-        var names = view.All<Node>()
-            .Where(node => !NodeCapabilities.RouteOptions.IsSupportedBy(node))
-            .Where(node => ProxyItems.IsProxyNode(view.IngressConfig, node))
-            .Select(node => node.Description.Hostname)
-            .Order(StringComparer.Ordinal)
-            .ToList();
-        return string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? " and more nodes" : "");
-    });
-
-    /// <summary>Says where the route is not served as it is written; null if it is everywhere.</summary>
-    internal static string? ProblemOf(ServiceRoute route, Lazy<string> names)
-    {
-        if (!RouteSyntax.NeedsRouteOptions(route) || names.Value.Length == 0)
+        var service = new ProxyService();
+        foreach (var route in routes)
         {
-            return null;
+            service.Routes.Add(IsRefused(route, routes)
+                ? new ServiceRoute { Host = route.Host, Path = route.Path, Allow = { Nobody } }
+                : route);
         }
 
-        var effect = route.IsForwarded && !RouteSyntax.IsWildcard(route.Host) ? "not compressed" : "not served";
-        return $"{effect} on {names.Value}: upgrade swarmd there";
+        if (!service.Routes.SequenceEqual(routes))
+        {
+            service.FullRoutes.AddRange(routes);
+        }
+
+        return service;
     }
+
+    /// <summary>Their nodes. The swarm is scanned at most once.</summary>
+    internal static Lazy<List<Node>> In(StoreView view) => new(() =>
+    [
+        .. view.All<Node>()
+            .Where(node => !NodeCapabilities.RouteAuthentication.IsSupportedBy(node))
+            .Where(node => ProxyItems.IsProxyNode(view.IngressConfig, node)),
+    ]);
+
+    /// <summary>Says where a route of the spec is not served as it is written; null if it is everywhere.</summary>
+    internal static string? ProblemOf(ServiceRoute route, ServiceSpec spec, Lazy<List<Node>> older)
+    {
+        if (IsRefused(route, spec.Routes))
+        {
+            return Describe("refused with 403", older.Value);
+        }
+
+        var oldest = RouteSyntax.NeedsRouteOptions(route)
+            ? older.Value.FindAll(node => !NodeCapabilities.RouteOptions.IsSupportedBy(node))
+            : [];
+        if (oldest.Count > 0)
+        {
+            var isServed = route.IsForwarded && !RouteSyntax.IsWildcard(route.Host);
+            return Describe(isServed ? "not compressed" : "not served", oldest);
+        }
+
+        return ResponseHeaders.Of(spec).Count > 0 ? Describe("served without its response headers", older.Value) : null;
+    }
+
+    /// <summary>Null if there are no nodes.</summary>
+    internal static string? Describe(string effect, List<Node> nodes)
+    {
+        var names = nodes.Select(node => node.Description.Hostname).Order(StringComparer.Ordinal).Take(MaxNames);
+        var more = nodes.Count > MaxNames ? " and more nodes" : "";
+        return nodes.Count == 0 ? null : $"{effect} on {string.Join(", ", names)}{more}: upgrade swarmd there";
+    }
+
+    // On an open route, it would pass forged identity headers, and some spellings of a protected path.
+    private static bool IsRefused(ServiceRoute route, IEnumerable<ServiceRoute> routes) => route.IsForwarded
+        ? routes.Append(route).Any(r => r.IsAuthenticated && (r.Host == route.Host || r.AuthHeaders.Count > 0))
+        : route.RedirectsToPath;
 }

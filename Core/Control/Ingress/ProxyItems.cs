@@ -20,8 +20,23 @@ public static class ProxyItems
     public static bool IsProxyNode(IngressConfig? config, Node? node) => config?.Spec is { Enabled: true } spec && NodeCapabilities.Routes.IsSupportedBy(node)
         && Constraints.GetValue(spec, s => ConstraintSet.Of(new TaskSpec { Placement = new Placement { Constraints = { s.Constraints } } })).Matches(node!);
 
-    /// <summary>The routes that are served for the service.</summary>
-    public static IReadOnlyList<ServiceRoute> RoutesOf(Service? service) => service is { Spec: not null, PendingDelete: false } ? service.ActiveSpec().Routes : [];
+    /// <summary>The routes that are served for the service. Protection waits for no canary or dependency.</summary>
+    public static IReadOnlyList<ServiceRoute> RoutesOf(Service? service) =>
+        service is { Spec: not null, PendingDelete: false }
+            ? RouteProtection.Merge(service.ActiveSpec().Routes, service.Spec.Routes)
+            : [];
+
+    /// <summary>Keeps the console's host from wildcard routes, and sends its visitors on. Null if it is off.</summary>
+    public static ProxyItem? OfConsole(IngressConfig? config)
+    {
+        if (config?.Spec.Console is not { } console)
+        {
+            return null;
+        }
+
+        var service = OlderProxies.ServiceWith([new ServiceRoute { Host = console.Host, Redirect = console.Url }]);
+        return new ProxyItem { Id = ConsoleSpec.ItemId, Service = service };
+    }
 
     /// <summary>The ports at which proxies reach the service's tasks, including those of earlier versions that still run.</summary>
     public static IEnumerable<uint> TargetPortsOf(StoreView view, Service service)
@@ -48,12 +63,9 @@ public static class ProxyItems
         return item switch
         {
             IngressConfig config => new ProxyItem { Id = config.Id, Settings = SettingsOf(config) },
-            Service service when RoutesOf(service) is { Count: > 0 } routes => Shared.GetValue(service, _ => new ProxyItem
-            {
-                Id = service.Id,
-                Service = new ProxyService { Name = service.Spec.Annotations.Name, Routes = { routes }, CanaryPercent = service.CanaryPercent() },
-            }),
+            Service service when RoutesOf(service).Count > 0 => SharedItemOf(view, service),
             SwarmTask task when BackendOf(view, task) is { } backend => new ProxyItem { Id = task.Id, Backend = backend },
+            HostCertificate { IsForConsole: true } => null,
             HostCertificate { Chain.Length: > 0 } issued => Shared.GetValue(issued, _ => Certificate(issued.Id, [issued.Id], $"{issued.Chain}\n{issued.Key}", 0)),
             Secret secret when view.IngressConfig?.SecretCertificates.FirstOrDefault(c => c.SecretId == secret.Id) is { } own =>
                 Certificate(secret.Id, own.Names, ServerCertificate.Normalize(secret.Spec.Data.Span), own.NotAfter.Seconds),
@@ -90,6 +102,36 @@ public static class ProxyItems
     internal static uint TargetPortOf(StoreView view, Service service, SwarmTask task, ServiceRoute route) =>
         TargetPortIn(SpecOf(view, service, task), route);
 
+    private static ProxyItem SharedItemOf(StoreView view, Service service)
+    {
+        var item = Shared.GetValue(service, _ => ItemOf(view, service));
+
+        // A secret that was missing can come back without a change of the service.
+        var isWhole = item.Service.FullRoutes
+            .All(route => route.BasicAuth.Length == 0 || item.Service.Passwords.ContainsKey(route.BasicAuth));
+        return isWhole ? item : ItemOf(view, service);
+    }
+
+    private static ProxyItem ItemOf(StoreView view, Service service)
+    {
+        var routes = RoutesOf(service);
+        var item = OlderProxies.ServiceWith(routes);
+        item.Name = service.Spec.Annotations.Name;
+        item.Owner = service.Owner;
+        item.CanaryPercent = service.CanaryPercent();
+        item.AuthPaths.Add(service.AuthPaths);
+        item.ResponseHeaders.Add(ResponseHeaders.Of(service.ActiveSpec()));
+        foreach (var name in routes.Select(route => route.BasicAuth).Where(name => name.Length > 0).Distinct())
+        {
+            if (PasswordFile.Find(view, name, out _) is { } passwords)
+            {
+                item.Passwords.Add(name, passwords);
+            }
+        }
+
+        return new ProxyItem { Id = service.Id, Service = item };
+    }
+
     private static IEnumerable<uint> TargetPortsIn(IEnumerable<ServiceSpec?> specs) =>
         specs.SelectMany(spec => spec.ForwardedRoutes()).Select(route => route.TargetPort);
 
@@ -125,6 +167,8 @@ public static class ProxyItems
         TrustedProxies = { config.Spec.TrustedProxies },
         AcmeThumbprint = config.AcmeThumbprint,
         DisableAccessLog = config.Spec.DisableAccessLog,
+        ProxyProtocolFrom = { config.Spec.ProxyProtocolFrom },
+        DefaultSni = config.Spec.DefaultSni,
     };
 
     private static ProxyItem Certificate(string id, IEnumerable<string> names, string pem, long priority) =>

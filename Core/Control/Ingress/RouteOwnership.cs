@@ -10,6 +10,12 @@ public static class RouteOwnership
     public static string? ConflictOf(StoreView view, string serviceId, ServiceSpec spec)
     {
         ArgumentNullException.ThrowIfNull(spec);
+        ArgumentNullException.ThrowIfNull(view);
+        if (ConsoleSettings.ConflictOf(view.IngressConfig?.Spec, spec) is { } reserved)
+        {
+            return reserved;
+        }
+
         return spec.Routes.Select(r => OwnerOf(view, r.Name) is { } owner && owner.Id != serviceId ? InUse(r.Name, owner) : null).FirstOrDefault(e => e is not null);
     }
 
@@ -18,9 +24,15 @@ public static class RouteOwnership
     public static void Require(StoreTransaction transaction, StoreView view, params IReadOnlyCollection<Service> written)
     {
         ArgumentNullException.ThrowIfNull(transaction);
+        ArgumentNullException.ThrowIfNull(view);
         var claimed = new Dictionary<string, Service>();
         foreach (var service in written.Where(s => !s.PendingDelete))
         {
+            if (ConsoleSettings.ConflictOf(view.IngressConfig?.Spec, service.Spec) is { } reserved)
+            {
+                throw UseCaseException.Invalid(reserved).Because(ErrorReason.InUse);
+            }
+
             foreach (var name in service.Spec.Routes.Concat(service.ActiveSpec().Routes).Select(r => r.Name).Distinct())
             {
                 var owner = OwnerOf(view, name) ?? service;

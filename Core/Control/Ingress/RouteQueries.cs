@@ -15,7 +15,7 @@ public static class RouteQueries
     public static ListRoutesResponse List(StoreView view)
     {
         ArgumentNullException.ThrowIfNull(view);
-        var older = OlderProxies.NamesIn(view);
+        var older = OlderProxies.In(view);
         var routes = view.Services.HoldingKey(StoreKeys.UseOfRoutes).SelectMany(s => StatusesOf(view, s, older));
         return new ListRoutesResponse { IngressEnabled = view.IngressConfig?.Spec.Enabled == true, Routes = { routes.OrderBy(r => r.Route.Name, StringComparer.Ordinal) } };
     }
@@ -28,14 +28,19 @@ public static class RouteQueries
     }
 
     /// <summary>The hosts that need a certificate; none while the proxy is disabled.</summary>
-    public static IEnumerable<string> TlsHosts(StoreView view) => view?.IngressConfig?.Spec.Enabled == true ? All(view).Where(r => !r.PlainHttp).Select(r => r.Host).Distinct() : [];
+    public static IEnumerable<string> TlsHosts(StoreView view) => view?.IngressConfig?.Spec is { Enabled: true } spec
+        ? All(view).Where(r => !r.PlainHttp).Select(r => r.Host).Append(spec.Console?.Host).OfType<string>().Distinct()
+        : [];
 
     /// <summary>Where the host's certificate comes from, and its state.</summary>
     public static RouteCertificate CertificateOf(StoreView view, string host)
     {
         ArgumentNullException.ThrowIfNull(view);
         var config = view.IngressConfig;
-        if (config?.SecretCertificates.Where(c => c.Covers(host)).Max(c => c.NotAfter) is { } notAfter)
+
+        // Proxy nodes have the keys of all secrets.
+        var isConsole = host == config?.Spec.Console?.Host;
+        if (!isConsole && config?.SecretCertificates.Where(c => c.Covers(host)).Max(c => c.NotAfter) is { } notAfter)
         {
             return new RouteCertificate { Source = Source.Secret, NotAfter = notAfter };
         }
@@ -49,7 +54,7 @@ public static class RouteQueries
             };
         }
 
-        var row = view.Find<HostCertificate>(host);
+        var row = view.Find<HostCertificate>(host) is { } found && found.IsForConsole == isConsole ? found : null;
         var source = RouteSyntax.IsLocal(host) ? Source.LocalCa : config?.Spec.Acme is null ? Source.None : Source.Acme;
         return source == Source.None
             ? new RouteCertificate { NotAfter = row?.NotAfter, LastError = "no certificate source: run swarmctl ingress enable with --acme-email or --certificate" }
@@ -61,13 +66,13 @@ public static class RouteQueries
     {
         ArgumentNullException.ThrowIfNull(view);
         var label = SettingRows.Route.Labels[0].Key;
-        var older = OlderProxies.NamesIn(view);
+        var older = OlderProxies.In(view);
         return spec?.Task?.Container?.Labels.ContainsKey(label) == true ? [$"{spec.Annotations.Name}: {label} has no effect as a container label; put it under deploy.labels"]
             : spec is not { Routes.Count: > 0 } ? []
             : view.IngressConfig?.Spec.Enabled != true ? [$"the routes of {spec.Annotations.Name} are not served until you run swarmctl ingress enable"]
             : spec.Routes.Where(r => !r.PlainHttp).Select(r => CertificateOf(view, r.Host) is { Source: Source.None } none ? $"route {r.Name}: {none.LastError}" : null)
                 .Concat(spec.Routes.Select(
-                    r => OlderProxies.ProblemOf(r, older) is { } p ? $"route {r.Name}: {p}" : null))
+                    r => OlderProxies.ProblemOf(r, spec, older) is { } p ? $"route {r.Name}: {p}" : null))
                 .Append(RouteSettings.WarningOf(view, spec)).OfType<string>();
     }
 
@@ -82,7 +87,7 @@ public static class RouteQueries
         .Order(StringComparer.Ordinal)
         .Take(MaxProblems);
 
-    private static IEnumerable<RouteStatus> StatusesOf(StoreView view, Service service, Lazy<string> older)
+    private static IEnumerable<RouteStatus> StatusesOf(StoreView view, Service service, Lazy<List<Node>> older)
     {
         var backends = view.Tasks.OfService(service.Id).OrderBy(t => t.Slot).Select(t => (Task: t, Backend: ProxyItems.BackendOf(view, t)!)).Where(b => b.Backend is { IsOpen: true }).ToList();
         return ProxyItems.RoutesOf(service).Select(route => new RouteStatus
@@ -94,7 +99,8 @@ public static class RouteQueries
             Problems =
             {
                 route.IsForwarded ? ProblemsOf(view, service, route) : [],
-                OlderProxies.ProblemOf(route, older) is { } problem ? [problem] : Array.Empty<string>(),
+                OlderProxies.ProblemOf(route, service.Spec, older) is { } problem ? [problem] : Array.Empty<string>(),
+                AuthenticationRules.ProblemOf(view, service, route) is { } fault ? [fault] : Array.Empty<string>(),
             },
             Backends =
             {

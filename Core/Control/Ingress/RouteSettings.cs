@@ -14,6 +14,7 @@ internal static class RouteSettings
     /// <exception cref="UseCaseException">A route is invalid, or no proxy could reach the tasks.</exception>
     public static void Resolve(StoreView view, ServiceSpec spec, ServiceSpec? stored)
     {
+        ResponseHeaders.Validate(spec);
         if (spec.Routes.Count > 0)
         {
             Validate(spec);
@@ -57,6 +58,13 @@ internal static class RouteSettings
             if (error is not null || !names.Add(route.Name))
             {
                 throw UseCaseException.Invalid($"routes[{index}]: {error ?? $"{route.Name} is listed twice"}");
+            }
+
+            if (AuthenticationRules.AliasOf(route, spec) is { } alias)
+            {
+                throw UseCaseException.Invalid(
+                    $"routes[{index}]: with strip-prefix, the open route {alias.Name} reaches the same paths of port "
+                    + $"{route.TargetPort} as {route.Name}; protect both, or remove strip-prefix");
             }
 
             if (RedirectLoops.StartsAt(route, spec.Routes))

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Store;
@@ -11,6 +12,9 @@ public static class ClusterProblems
     private const double NearlyFull = 0.9;
 
     private static readonly TimeSpan RootWarning = TimeSpan.FromDays(30);
+
+    // Their users have to install the next one.
+    internal static readonly TimeSpan ClientCaWarning = TimeSpan.FromDays(90);
 
     /// <summary>Assesses the cluster.</summary>
     public static IEnumerable<Symptom> Of(StoreView view, DateTimeOffset now)
@@ -43,6 +47,11 @@ public static class ClusterProblems
                 Remedy.Manual(Finish).If(isRotating));
         }
 
+        foreach (var symptom in OfClientCas(view, now).Concat(ConsoleProblems.Of(view, now)))
+        {
+            yield return symptom;
+        }
+
         if (spec.BackupPolicy is not { IsEnabled: true } && view.Count<BackupTarget>() == 0)
         {
             yield return new Symptom(
@@ -71,6 +80,27 @@ public static class ClusterProblems
     /// <summary>The ID of the problem of a channel whose deliveries fail.</summary>
     public static string IdOfFailing(NotificationChannel channel) =>
         $"{ProblemKinds.NotificationFailing}/{channel?.Id}";
+
+    private static IEnumerable<Symptom> OfClientCas(StoreView view, DateTimeOffset now)
+    {
+        var pem = view.IngressConfig is { Spec.Enabled: true } config ? config.LocalCaCertificate : "";
+        if (ValidityPeriod.Of(ByteString.CopyFromUtf8(pem)) is { } local && local.End - now < ClientCaWarning)
+        {
+            yield return Warning(
+                ProblemKinds.LocalCa,
+                $"its CA for .localhost and .internal names is valid only until {local.End:u}",
+                Remedy.Run("replace it and print the new root", "ingress enable --rotate-local-ca", "ingress ca"));
+        }
+
+        if (ValidityPeriod.Of(view.Cluster?.Logins?.CaCert) is { } logins && logins.End - now < ClientCaWarning)
+        {
+            yield return Warning(
+                ProblemKinds.LoginCa,
+                $"its CA for logins is valid only until {logins.End:u}",
+                Remedy.Manual("revoke all logins and create them again, which makes a new CA; "
+                    + "then restart swarmd on the managers"));
+        }
+    }
 
     private static Symptom Warning(string kind, string cause, params Remedy[] remedies) =>
         new(kind, Severity.Warning, ProblemObjects.Cluster, cause, remedies);

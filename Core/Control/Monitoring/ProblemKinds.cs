@@ -49,6 +49,14 @@ internal static class ProblemKinds
     public const string RouteFailing = "route-failing";
     public const string RoutePort = "route-port";
     public const string RouteCertificate = "route-certificate";
+    public const string RouteAuthentication = "route-authentication";
+    public const string IgnoredAccessRule = "ignored-access-rule";
+    public const string ProxyOutdated = "proxy-outdated";
+    public const string DefaultSni = "default-sni";
+    public const string ConsoleCertificate = "console-certificate";
+    public const string ConsoleDown = "console-down";
+    public const string LocalCa = "local-ca";
+    public const string LoginCa = "login-ca";
     public const string VolumeFault = "volume-fault";
     public const string VolumeWarning = "volume-warning";
     public const string NestedVolume = "nested-volume";

@@ -41,11 +41,17 @@ public static class RouteProblems
             yield return symptom;
         }
 
+        var older = OlderProxies.In(view);
         foreach (var service in services)
         {
+            foreach (var symptom in ProtectionProblems.Of(view, service, older))
+            {
+                yield return symptom;
+            }
+
             foreach (var route in ProxyItems.RoutesOf(service).Where(route => !route.PlainHttp))
             {
-                if (OfCertificate(view, service, route, now) is { } symptom)
+                if (OfCertificate(view, ProblemObjects.Of(service, route), route.Host, now) is { } symptom)
                 {
                     yield return symptom;
                 }
@@ -105,7 +111,12 @@ public static class RouteProblems
         return new Symptom(ProblemKinds.RouteFailing, Severity.Critical, subject, cause, remedy)
         {
             Id = $"{ProblemKinds.RouteFailing}/{route.Name}",
-            CausedBy = [ProblemIds.OfService(service.Id), $"{ProblemKinds.RoutePort}/{route.Name}"],
+            CausedBy =
+            [
+                ProblemIds.OfService(service.Id),
+                $"{ProblemKinds.RoutePort}/{route.Name}",
+                $"{ProblemKinds.RouteAuthentication}/{route.Name}",
+            ],
 
             // One burst of errors on a site without other visitors has not lasted a minute.
             IsQuiet = !recent.Exists(interval => interval.Errors > 0 && interval.End > now - QuietAfter),
@@ -181,9 +192,9 @@ public static class RouteProblems
         return Remedy.Run(purpose, $"route retry {CommandWords.Quote(host)}").If(dead.Count > 0);
     }
 
-    private static Symptom? OfCertificate(StoreView view, Service service, ServiceRoute route, DateTimeOffset now)
+    internal static Symptom? OfCertificate(StoreView view, ProblemObject subject, string host, DateTimeOffset now)
     {
-        var certificate = RouteQueries.CertificateOf(view, route.Host);
+        var certificate = RouteQueries.CertificateOf(view, host);
         var end = certificate.NotAfter?.ToDateTimeOffset();
         var isOwn = certificate.Source == RouteCertificate.Types.Source.Secret;
         var hasError = certificate.LastError.Length > 0;
@@ -196,7 +207,7 @@ public static class RouteProblems
 
         var cause = "it has no certificate";
         var severity = Severity.Critical;
-        var windowEnd = view.Find<HostCertificate>(route.Host)?.RenewalWindowEnd?.ToDateTimeOffset();
+        var windowEnd = view.Find<HostCertificate>(host)?.RenewalWindowEnd?.ToDateTimeOffset();
         if (isValid && !isOwn && windowEnd < now)
         {
             cause = $"its certificate expires at {end:u}, but the CA wanted it renewed by {windowEnd:u}, "
@@ -213,8 +224,7 @@ public static class RouteProblems
             cause = $"its certificate expired at {end:u}";
         }
 
-        Remedy[] remedies = [RemedyOf(certificate, route.Host), RemoveDeadRecords(view, certificate, route.Host)];
-        var subject = ProblemObjects.Of(service, route);
+        Remedy[] remedies = [RemedyOf(certificate, host), RemoveDeadRecords(view, certificate, host)];
         var text = hasError ? $"{cause}: {certificate.LastError}" : cause;
         return new Symptom(ProblemKinds.RouteCertificate, severity, subject, text, remedies)
         {

@@ -29,7 +29,14 @@ public static class LabelWarnings
     {
         foreach (var key in spec.Annotations.Labels.Keys.Where(IsMeantAsSetting).Except(ServiceSettings.Keys))
         {
-            yield return $"label {key} is no setting and has no effect{HintOf(key)}";
+            if (!RouteOptionSyntax.IsHeaderLabel(key))
+            {
+                yield return $"label {key} is no setting and has no effect{HintOf(key)}";
+            }
+            else if (spec.Routes.Count == 0)
+            {
+                yield return $"label {key} has no effect without a route";
+            }
         }
 
         var container = spec.Task?.Container;

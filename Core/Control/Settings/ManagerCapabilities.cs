@@ -47,13 +47,16 @@ public static class ManagerCapabilities
     }
 
     private static string? UserOf(StoreView view, NodeCapability capability) =>
-        view.All<Service>().FirstOrDefault(s => capability.IsUsedBy(s.Spec)) is { } service ? $"service {service.Spec.Annotations.Name}"
+        view.All<Service>().FirstOrDefault(s => capability.IsUsedBy(s.Spec) || capability.IsUsedBy(s.ActiveSpec()))
+            is { } service ? $"service {service.Spec.Annotations.Name}"
         : capability == NodeCapabilities.LocalVolumes && (view.LocalVolumes.HasRows || view.Cluster?.Spec is { VolumeAffinity: not VolumeAffinity.Default }) ? "the swarm"
         : capability == NodeCapabilities.VolumeGuard && CopyIdentities.AreInUse(view) ? "the swarm"
         : capability == NodeCapabilities.MountGuard && CopySources.AreInUse(view) ? "the swarm"
         : capability == NodeCapabilities.Migration && (view.Cluster?.Conversion is not null || view.All<Node>().Any(n => n.FormerManager is not null)) ? "the swarm"
         : capability == NodeCapabilities.Routes && view.IngressConfig is not null ? "the swarm"
         : capability == NodeCapabilities.AcmeOptions && AcmeSettings.NeedAcmeOptions(view, view.IngressConfig)
+            ? "the swarm"
+        : capability == NodeCapabilities.EdgeOptions && IngressSettings.NeedEdgeOptions(view, view.IngressConfig)
             ? "the swarm"
         : capability == NodeCapabilities.AccessLog && view.IngressConfig is { Spec.DisableAccessLog: true }
             ? "the swarm"

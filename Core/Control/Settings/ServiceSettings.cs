@@ -68,11 +68,13 @@ internal static class ServiceSettings
     // Earlier releases stored any label, and those services must stay updatable.
     private static void RefuseUnknownLabels(ServiceSpec spec, ServiceSpec? stored)
     {
-        var unknown = spec.Annotations.Labels.Keys.FirstOrDefault(key =>
+        var keys = spec.Annotations.Labels.Keys.Where(key => !RouteOptionSyntax.IsHeaderLabel(key));
+        var unknown = keys.FirstOrDefault(key =>
             key.StartsWith(NodeCapabilities.SettingLabelPrefix, StringComparison.Ordinal) && !Keys.Contains(key) && stored?.Annotations.Labels.ContainsKey(key) != true);
         if (unknown is not null)
         {
-            throw UseCaseException.Invalid($"label {unknown}: unknown setting; use one of {string.Join(", ", Keys)}");
+            var known = string.Join(", ", Keys.Append($"{RouteOptionSyntax.HeaderLabelPrefix}NAME"));
+            throw UseCaseException.Invalid($"label {unknown}: unknown setting; use one of {known}");
         }
     }
 

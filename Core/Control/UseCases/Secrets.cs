@@ -67,6 +67,8 @@ public sealed class Secrets(ISwarmStore store, IIdSource ids)
     {
         var secret = Find(view, id);
         Labels.RequireUnused("secret", secret.Spec.Annotations.Name, view.Services.ReferencingSecret(id));
+        var useByRoutes = StoreKeys.RouteSecret(secret.Spec.Annotations.Name);
+        Labels.RequireUnused("secret", secret.Spec.Annotations.Name, view.Services.HoldingKey(useByRoutes));
         OneOffReferences.RequireUnused(view, secret);
         if (view.All<Volume>().FirstOrDefault(v => v.Spec.Secrets.Any(s => s.Secret == id)) is { } volume)
         {
@@ -79,6 +81,7 @@ public sealed class Secrets(ISwarmStore store, IIdSource ids)
         }
 
         var transaction = new StoreTransaction().RequireUnreferenced(ObjectKind.Secret, id).Remove<Secret>(id);
+        transaction.RequireKeyFree(ObjectKind.Service, useByRoutes);
         return view.IngressConfig is { } ingress ? transaction.RequireUnchanged(ingress) : transaction;
     }
 

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Security;
 using SwarmOrleans.Store;
 
@@ -136,6 +137,11 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
         view =>
         {
             var cluster = (view.Cluster ?? throw UseCaseException.Precondition("the cluster is not initialized yet")).Clone();
+            if (IsSpent(cluster.Logins, time.GetUtcNow()))
+            {
+                cluster.Logins = null;
+            }
+
             using var authority = cluster.Logins is null ? LoginCa.Create(time.GetUtcNow()) : AuthorityOf(cluster.Logins);
             cluster.Logins ??= new LoginAuthority { CaCert = ByteString.CopyFrom(authority.CertificatePem), CaKey = ByteString.CopyFrom(authority.KeyPem) };
             foreach (var expired in Outdated(cluster.Logins.Logins, time.GetUtcNow()))
@@ -147,6 +153,11 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
             return new StoreTransaction().Update(cluster);
         },
         cancellationToken);
+
+    // A CA near its end is replaced once no login depends on it.
+    private static bool IsSpent(LoginAuthority? stored, DateTimeOffset now) =>
+        ValidityPeriod.Of(stored?.CaCert)?.End - now < ClusterProblems.ClientCaWarning
+        && stored!.Logins.All(login => login.RevokedAt is not null || login.ExpiresAt.ToDateTimeOffset() <= now);
 
     // The longest-lived stay, so that a login for each CI run does not crowd out the one that somebody misses.
     private static List<Login> Outdated(IEnumerable<Login> logins, DateTimeOffset now)

@@ -38,7 +38,9 @@ internal static class CanaryValidator
         }
 
         if (service is { Canary: not null, PreviousSpec: var stable, Spec: var next }
-            && !(NormalSpec.Equal(stable.Endpoint, next.Endpoint) && stable.Routes.Equals(next.Routes) && stable.Task.Networks.Equals(next.Task.Networks)))
+            && !(NormalSpec.Equal(stable.Endpoint, next.Endpoint)
+                && RouteProtection.IsOnlyChange(stable.Routes, next.Routes)
+                && stable.Task.Networks.Equals(next.Task.Networks)))
         {
             throw UseCaseException.Invalid($"canary: cannot change the ports, networks or routes of {next.Annotations.Name}; make that change in an update without a canary");
         }

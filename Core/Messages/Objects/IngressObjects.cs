@@ -26,6 +26,33 @@ public sealed partial class ServiceRoute
 
     /// <summary>Its requests go to the service's tasks: it is no redirect.</summary>
     public bool IsForwarded => Redirect.Length == 0;
+
+    /// <summary>It redirects to a path or a URL, not just to another host.</summary>
+    public bool RedirectsToPath => Redirect.Contains('/', StringComparison.Ordinal);
+
+    /// <summary>Its clients need a password, or the consent of an authentication service.</summary>
+    public bool IsAuthenticated => BasicAuth.Length + ForwardAuth.Length > 0;
+
+    /// <summary>It has authentication or an allow-list.</summary>
+    public bool IsProtected => IsAuthenticated || Allow.Count > 0;
+
+    /// <summary>Whether its path is a prefix of this one, in whole segments.</summary>
+    public bool Covers(string path) => $"{path}/".StartsWith($"{Path}/", StringComparison.OrdinalIgnoreCase);
+}
+
+public sealed partial class IngressSpec
+{
+    /// <summary>It has settings that proxies of earlier releases ignore.</summary>
+    public bool NeedsCurrentProxies => ProxyProtocolFrom.Count > 0 || DefaultSni.Length > 0;
+}
+
+public sealed partial class ConsoleSpec
+{
+    /// <summary>The id of the proxy item that redirects to the console. No service has it.</summary>
+    public const string ItemId = "_console";
+
+    /// <summary>Where browsers find the console.</summary>
+    public string Url => Port == 443 ? $"https://{Host}" : $"https://{Host}:{Port}";
 }
 
 public sealed partial class ProxyBackend

@@ -84,8 +84,8 @@ internal static class UpdateFailure
             return NoRollback + refusal;
         }
 
-        var spec = target.Spec.Clone();
-        foreach (var route in target.Spec.Routes)
+        var spec = RouteProtection.KeepIn(target.Spec, work.Service.Spec).Clone();
+        foreach (var route in spec.Routes.ToList())
         {
             if (work.FindRouteConflict(new ServiceSpec { Routes = { route } }) is { } conflict)
             {

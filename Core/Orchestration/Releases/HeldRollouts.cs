@@ -42,7 +42,7 @@ internal static class HeldRollouts
     /// <summary>Makes a waiting service that is not frozen what it was before its update. No job runs again.</summary>
     public static void RestorePrevious(Service service, IEnumerable<SwarmTask> tasks)
     {
-        service.Spec = service.PreviousSpec;
+        service.Spec = RouteProtection.KeepIn(service.PreviousSpec, service.Spec);
         service.SpecVersion = service.PreviousSpecVersion;
         service.PreviousSpec = null;
         service.PreviousSpecVersion = null;

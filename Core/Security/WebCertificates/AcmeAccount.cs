@@ -31,6 +31,7 @@ internal sealed class AcmeAccount(AcmeTransport transport, AcmeKey key, string e
                 IsRefusal = true,
                 IsAboutAccount = true,
                 RetryAfter = e.RetryAfter,
+                Status = e.Status,
             };
         }
     }

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using SwarmOrleans.Contracts;
@@ -12,6 +13,9 @@ namespace SwarmOrleans.Security;
 /// <param name="time">Clock.</param>
 public sealed class AcmeClient(HttpMessageHandler handler, AcmeSpec spec, AcmeKey key, TimeProvider time) : IDisposable
 {
+    // With pauses of 1, 2, 4, 8 and 16 seconds.
+    private const int NotFoundRetries = 5;
+
     private static readonly TimeSpan OrderTimeout = TimeSpan.FromMinutes(2);
 
     private readonly AcmeTransport _transport = new(handler, spec.Directory, key, time);
@@ -142,6 +146,17 @@ public sealed class AcmeClient(HttpMessageHandler handler, AcmeSpec spec, AcmeKe
     private async Task<AcmeResponse> PostAsync(string url, JsonObject? payload, CancellationToken cancellationToken)
     {
         _accountUrl ??= await new AcmeAccount(_transport, _key, _email, Binding).OpenAsync(cancellationToken);
-        return await _transport.PostAsync(url, _accountUrl, payload, cancellationToken);
+        for (var retries = 0; ; retries++)
+        {
+            try
+            {
+                return await _transport.PostAsync(url, _accountUrl, payload, cancellationToken);
+            }
+            catch (AcmeException e) when (e.Status == HttpStatusCode.NotFound && retries < NotFoundRetries)
+            {
+                // A replica of the CA's database may not have a new object yet.
+                await Task.Delay(TimeSpan.FromSeconds(1 << retries), time, cancellationToken);
+            }
+        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -14,6 +15,9 @@ public sealed class AcmeException(string message, Exception? inner = null) : Exc
 
     /// <summary>The problem type without its URN prefix, such as <c>rateLimited</c>.</summary>
     public string Type { get; init; } = "";
+
+    /// <summary>The status of the CA's response; null if it was no error, or there was none.</summary>
+    public HttpStatusCode? Status { get; init; }
 
     /// <summary>How long the CA asks to wait.</summary>
     public TimeSpan? RetryAfter { get; init; }
@@ -37,10 +41,16 @@ internal sealed record AcmeRenewalInfo(RenewalWindow SuggestedWindow);
 
 internal sealed record AcmeProblem(string Type = "", string Detail = "")
 {
-    public AcmeException ToException(bool isRefusal = true, TimeSpan? retryAfter = null)
+    public AcmeException ToException(bool isRefusal = true, TimeSpan? retryAfter = null, HttpStatusCode? status = null)
     {
         var type = Type.Split(':')[^1];
-        return new AcmeException($"{type}: {Detail}") { Type = type, IsRefusal = isRefusal && type != "badNonce", RetryAfter = retryAfter };
+        return new AcmeException($"{type}: {Detail}")
+        {
+            Type = type,
+            IsRefusal = isRefusal && type != "badNonce",
+            RetryAfter = retryAfter,
+            Status = status,
+        };
     }
 }
 

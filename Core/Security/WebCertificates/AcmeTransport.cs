@@ -66,7 +66,8 @@ internal sealed class AcmeTransport(HttpMessageHandler handler, string directory
 
             var isProblem = response.Content.Headers.ContentType?.MediaType == "application/problem+json" && result.Body.Length > 0;
             var problem = isProblem ? result.Read<AcmeProblem>() : new AcmeProblem($"HTTP {(int)response.StatusCode}", url);
-            throw problem.ToException(isRefusal: response.StatusCode < HttpStatusCode.InternalServerError, result.RetryAfter);
+            var isRefusal = response.StatusCode < HttpStatusCode.InternalServerError;
+            throw problem.ToException(isRefusal, result.RetryAfter, response.StatusCode);
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {

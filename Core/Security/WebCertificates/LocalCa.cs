@@ -41,7 +41,12 @@ public sealed class LocalCa(string certificate, string key)
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuthenticationOid)], critical: false));
         request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(root, includeKeyIdentifier: true, includeIssuerAndSerial: false));
-        using var issued = request.Create(root, now - ClockSkew, now + Lifetime, RandomNumberGenerator.GetBytes(16));
+
+        // The overload that takes the root throws in its last 30 days.
+        using var rootKey = root.GetECDsaPrivateKey()!;
+        var signer = X509SignatureGenerator.CreateForECDsa(rootKey);
+        using var issued = request.Create(
+            root.SubjectName, signer, now - ClockSkew, now + Lifetime, RandomNumberGenerator.GetBytes(16));
         return issued.ExportCertificatePem();
     }
 

@@ -184,6 +184,10 @@ internal static class IndexKeys
         {
             AddOnce(keys, IndexName.HolderOfKey, StoreKeys.UseOfRoutes);
             AddOnce(keys, IndexName.HolderOfKey, StoreKeys.Route(route.Name));
+            if (route.BasicAuth.Length > 0)
+            {
+                AddOnce(keys, IndexName.HolderOfKey, StoreKeys.RouteSecret(route.BasicAuth));
+            }
         }
 
         if (service.Spec?.Endpoint?.RouteTransport == RouteTransport.Overlay)

@@ -25,6 +25,9 @@ internal static class StackCleanup
         needed.UnionWith(view.IngressConfig?.SecretCertificates.Select(c => c.SecretId) ?? []);
         needed.UnionWith(ReleaseHistory.KeptSpecs(view).SelectMany(IdsOf));
         needed.UnionWith(OneOffReferences.Needed(view));
+        var specs = view.All<Service>().SelectMany(s => SpecsOf(view, s)).Concat(ReleaseHistory.KeptSpecs(view));
+        var passwords = specs.SelectMany(RouteProtection.SecretsOf).Distinct().Select(view.FindByName<Secret>);
+        needed.UnionWith(passwords.OfType<Secret>().Select(secret => secret.Id));
         var removed = new List<StackChange>();
         foreach (var item in former.Where(i => !needed.Contains(i.Id)))
         {

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Projects;
 using SwarmOrleans.Control.Releases;
@@ -233,6 +234,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
 
     private void Resolve(StoreView view, ServiceSpec spec)
     {
+        Routes.RenameSecrets(spec, name => _secrets.TryGetValue(name, out var own) ? own.Name : name);
         foreach (var network in spec.Task?.Networks ?? [])
         {
             network.Target = _networks.TryGetValue(network.Target, out var id) ? id

@@ -1,0 +1,39 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Proxy.Authenticating;
+
+namespace SwarmOrleans.Proxy;
+
+/// <summary>What the routes of one version of a service share.</summary>
+internal sealed class RoutedService
+{
+    /// <param name="spec">As the agent has sent it.</param>
+    /// <param name="previous">The version that it replaces, whose proven passwords stay.</param>
+    public RoutedService(ProxyService spec, RoutedService? previous)
+    {
+        Spec = spec;
+        Routes = spec.FullRoutes.Count > 0 ? spec.FullRoutes : spec.Routes;
+        ResponseHeaders = [.. spec.ResponseHeaders];
+        if (Routes.Any(route => route.IsAuthenticated))
+        {
+            Identity = new IdentityHeaders(Routes.SelectMany(route => route.AuthHeaders));
+        }
+
+        foreach (var (secret, passwords) in spec.Passwords)
+        {
+            var known = previous?.Passwords.GetValueOrDefault(secret);
+            Passwords[secret] = known?.Spec.Equals(passwords) == true ? known : new PasswordTable(passwords);
+        }
+    }
+
+    public ProxyService Spec { get; }
+
+    public IReadOnlyList<ServiceRoute> Routes { get; }
+
+    public KeyValuePair<string, string>[] ResponseHeaders { get; }
+
+    /// <summary>Null for a service without authentication.</summary>
+    public IdentityHeaders? Identity { get; }
+
+    /// <summary>By the secret's name.</summary>
+    public Dictionary<string, PasswordTable> Passwords { get; } = [];
+}
