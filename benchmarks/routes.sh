@@ -3,6 +3,9 @@
 #   benchmarks/routes.sh [ROUNDS [SECONDS]]
 # Every proxy is warmed up for the length of one round. The defaults take four minutes.
 # The row log-off is the process of routes-5 with its access log turned off. With ONLY_LOG=1, only these two run.
+# With OLD_BUILT, the programs of an earlier release, it measures passwords instead, and needs only nginx of the three.
+# It then fails unless an open route has that release's rate within 5%, one with a password has 0.9 of the open one's,
+# and an open route keeps half of its rate while 32 connections send wrong passwords. The hash has bcrypt's cost 10.
 # The proxy under test has CPU 0. The client and the backend, an nginx that returns 1 KB, share CPU 1.
 set -euo pipefail
 # shellcheck source=tests/lib.sh
@@ -11,9 +14,10 @@ isolate "$@"
 rounds=${1:-3} seconds=${2:-9} bin=${BUILT:-$(cd "$(dirname "$0")/../artifacts/bin" && pwd)} host=r1-1.bench.internal
 export PATH=$bin/Node/release:$bin/Cli/release:$PATH HOME=$work
 cd "$work"
+guarded=guarded.bench.internal
 declare -A pids ports
 
-echo "127.0.0.1 localhost $host" > hosts
+echo "127.0.0.1 localhost $host $guarded" > hosts
 mount --bind hosts /etc/hosts
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench -addext 'subjectAltName=DNS:*.bench.internal' -keyout key.pem -out cert.pem 2> /dev/null
 
@@ -53,9 +57,9 @@ ticks() { awk '{ print $14 + $15 }' "/proc/${pids[$1]}/stat"; }
 stolen_ticks() { awk '$1 == "cpu0" { print $9 }' /proc/stat; }
 
 # Prints requests per second, p99 in milliseconds, and CPU per request in microseconds.
-measure() { # NAME SECONDS
+measure() { # NAME SECONDS [HOST [WRK-FLAG...]]
   local before; before=$(ticks "$1")
-  taskset -c 1 wrk -t1 -c32 -d"$2" --timeout 10 -s report.lua "https://$host:${ports[$1]}/" > wrk.log
+  taskset -c 1 wrk -t1 -c32 -d"$2" --timeout 10 -s report.lua "${@:4}" "https://${3:-$host}:${ports[$1]}/" > wrk.log
   ! grep -qE 'Non-2xx|Socket errors' wrk.log || fail "requests through $1 failed"
   tail -n 1 wrk.log | awk -v cpu=$((($(ticks "$1") - before) * 1000000 / $(getconf CLK_TCK))) '{ printf "%d %.1f %d\n", $1 * 1e6 / $2, $3 / 1000, cpu / $1 }'
 }
@@ -107,11 +111,58 @@ table_row() { # TITLE NAME RSS
   printf '%-22s %21s %19s %19s %8s\n' "$1" "$(summary "$2" 1)" "$(summary "$2" 2)" "$(summary "$2" 3)" "$3"
 }
 
+require_ratio() { # NAME OTHER MINIMUM
+  compare "$1" "$2"
+  summary ratios 1 | awk -v least="$3" '{ exit $1 < least }' || { echo "MISSED: at least $3"; missed=1; }
+}
+
+measure_row() { # NAME
+  case $1 in
+    password) measure routes-5 "$seconds" $guarded -H "Authorization: Basic $(printf ana:secret | base64)" ;;
+    guessed)
+      taskset -c 1 wrk -t1 -c32 -d"$seconds" --timeout 60 -s guess.lua "https://$guarded:${ports[routes-5]}/" > guess.log &
+      measure routes-5 "$seconds"
+      wait $!
+      grep -q Non-2xx guess.log || fail 'no password was refused' ;;
+    *) measure "$1" "$seconds" ;;
+  esac
+}
+
+compare_passwords() {
+  local name round missed=0 rows=(earlier routes-5 password guessed)
+  PATH=$OLD_BUILT/Node/release:$OLD_BUILT/Cli/release:$PATH start_swarm earlier 8005 1 5
+  # shellcheck disable=SC2016 # The dollar signs belong to the hash.
+  echo 'ana:$2y$10$kvqnzK2EK32MOtCDeS9gxu6DMKOL4rbF.pPSJ2rFqDYBi08zijW7e' | ctl5 secret create users > /dev/null
+  ctl5 service create --name guarded --image none --command sleep --args 3600 --detach=false \
+    --route "$guarded:9000,basic-auth=users" > guarded.log 2>&1
+  # Each guess is new. YW5hOmFi is "ana:ab", and 5Li followed by a letter is one more character.
+  echo 'request = function()
+    local tail = string.gsub("1234", ".", function() return "5Li" .. string.char(math.random(65, 90)) end)
+    return wrk.format(nil, nil, { Authorization = "Basic YW5hOmFi" .. tail }) end' > guess.lua
+  await earlier curl -fsS --noproxy '*' --cacert cert.pem "https://$host:${ports[earlier]}/"
+  for name in "${rows[@]}" "${rows[@]}"; do measure_row "$name" > /dev/null; done
+  for round in $(seq "$rounds"); do
+    for name in "${rows[@]}"; do measure_row "$name" >> "$name.results"; done
+    rows=("${rows[2]}" "${rows[1]}" "${rows[0]}" guessed)
+  done
+  printf '%-22s %21s %19s %19s\n' 'median (range)' requests/s 'p99 ms' 'CPU us/request'
+  for name in earlier routes-5 password guessed; do table_row "$name" "$name" ''; done
+  echo "RSS KiB: $(ps -o rss= -p "${pids[earlier]}") earlier, $(ps -o rss= -p "${pids[routes-5]}") now"
+  require_ratio routes-5 earlier 0.95
+  require_ratio password routes-5 0.9
+  require_ratio guessed routes-5 0.5
+  return $missed
+}
+
 echo 'done = function(all, latency) print(all.requests, all.duration, latency:percentile(99)) end' > report.lua
 nginx_config backend "server { listen 9000; return 200 $(printf '%01024d' 0); }"
 taskset -c 1 nginx -p "$work" -e stderr -c backend.conf &
 
 start_swarm routes-5 8004 1 5
+if [ "${OLD_BUILT:-}" ]; then
+  compare_passwords
+  exit
+fi
 pids[log-off]=${pids[routes-5]} ports[log-off]=${ports[routes-5]}
 others=()
 

@@ -149,7 +149,8 @@ internal sealed class RouteTable(TimeProvider time)
             }
             else
             {
-                _hosts[host] = [.. routes.OrderByDescending(r => r.Spec.Path.Length)];
+                // The console wins over a route that was stored in the same moment as its host.
+                _hosts[host] = [.. routes.OrderBy(r => (r.ServiceId != ConsoleSpec.ItemId, -r.Spec.Path.Length))];
             }
         }
     }

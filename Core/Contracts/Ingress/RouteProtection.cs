@@ -24,18 +24,25 @@ public static class RouteProtection
             return earlier;
         }
 
-        var merged = earlier.Select(route => Protect(route, Match(later, route.Host, route.Path))).ToList();
-        foreach (var added in later.Where(route => route.IsProtected && earlier.All(e => e.Name != route.Name)))
+        var merged = new List<ServiceRoute>();
+        var sources = earlier.Concat(later.Where(route => route.IsProtected)).ToList();
+        foreach (var (host, path) in PlacesOf(sources))
         {
-            if (Match(earlier, added.Host, added.Path) is { IsForwarded: true } enclosing)
+            if (Match(earlier, host, path) is not { } enclosing)
             {
-                var part = new ServiceRoute(enclosing)
-                {
-                    Host = added.Host,
-                    Path = added.Path,
-                    StripPrefix = added.StripPrefix,
-                };
-                merged.Add(Protect(part, added));
+                continue;
+            }
+
+            var model = Match(later, host, path);
+            var route = new ServiceRoute(enclosing) { Host = host, Path = path };
+            if (path == enclosing.Path)
+            {
+                merged.Add(Protect(route, model));
+            }
+            else if (enclosing.IsForwarded && model is { IsProtected: true } && model.Path == path)
+            {
+                route.StripPrefix = model.StripPrefix;
+                merged.Add(Protect(route, model));
             }
         }
 
@@ -75,6 +82,14 @@ public static class RouteProtection
     /// <summary>The names of the secrets that the spec's routes take passwords from.</summary>
     public static IEnumerable<string> SecretsOf(ServiceSpec? spec) =>
         (spec?.Routes ?? []).Select(route => route.BasicAuth).Where(name => name.Length > 0).Distinct();
+
+    // A host with a route of its own uses none of its wildcard's, so it may need copies of them.
+    private static IEnumerable<(string Host, string Path)> PlacesOf(List<ServiceRoute> routes)
+    {
+        var paths = routes.ToLookup(route => route.Host, route => route.Path);
+        var inherited = paths.SelectMany(host => paths[RouteSyntax.WildcardOf(host.Key)], (h, path) => (h.Key, path));
+        return routes.Select(route => (route.Host, route.Path)).Union(inherited);
+    }
 
     private static ServiceRoute Unprotected(ServiceRoute route)
     {

@@ -160,7 +160,7 @@ public static class RouteProblems
         return hasSuccess && recent[^1].End - recent[last].End >= RecoveredAfter;
     }
 
-    private static Remedy RemedyOf(RouteCertificate certificate, string host)
+    private static Remedy RemedyOf(RouteCertificate certificate, string host, bool isConsole)
     {
         const string Own = "store a new certificate as a secret, and pass it to "
             + "\"swarmctl ingress enable --certificate\"";
@@ -174,6 +174,7 @@ public static class RouteProblems
             RouteCertificate.Types.Source.None when !RouteSyntax.IsWildcard(host) =>
                 $"pass a contact address to \"swarmctl ingress enable --acme-email\", or {Own}",
             RouteCertificate.Types.Source.None or RouteCertificate.Types.Source.Secret => Own,
+            _ when isConsole => "wait for the order, which \"swarmctl ingress inspect\" shows",
             _ => "wait for the order, which \"swarmctl route ls\" shows",
         });
     }
@@ -224,7 +225,8 @@ public static class RouteProblems
             cause = $"its certificate expired at {end:u}";
         }
 
-        Remedy[] remedies = [RemedyOf(certificate, host), RemoveDeadRecords(view, certificate, host)];
+        var isConsole = host == ConsoleSettings.SpecOf(view)?.Host;
+        Remedy[] remedies = [RemedyOf(certificate, host, isConsole), RemoveDeadRecords(view, certificate, host)];
         var text = hasError ? $"{cause}: {certificate.LastError}" : cause;
         return new Symptom(ProblemKinds.RouteCertificate, severity, subject, text, remedies)
         {

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using SwarmOrleans.Tests.Unit.House;
 
 namespace SwarmOrleans.Tests.Unit.HttpRoutes;
 
@@ -32,6 +33,9 @@ internal sealed class FakeAcmeServer(TimeProvider time, string root = FakeAcmeSe
     /// <summary>Follows the leaf in each chain.</summary>
     public string Intermediates { get; set; } = "";
 
+    /// <summary>The statuses of the next requests about an order that exists.</summary>
+    public Queue<HttpStatusCode> Faults { get; } = [];
+
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var encoded = request.Content is null ? "" : (string)JsonNode.Parse(await request.Content.ReadAsStringAsync(cancellationToken))!["payload"]!;
@@ -44,6 +48,11 @@ internal sealed class FakeAcmeServer(TimeProvider time, string root = FakeAcmeSe
             {
                 Content = new StringContent(problem, new MediaTypeHeaderValue("application/problem+json")),
             };
+        }
+
+        if (path is [not "ari", _] && Faults.TryDequeue(out var fault) && fault != HttpStatusCode.OK)
+        {
+            return new HttpResponseMessage(fault);
         }
 
         if (path is ["new"])

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
@@ -116,6 +118,67 @@ public sealed class RouteCertificateLoopTests
         world.SetHosts([.. Enumerable.Range(0, 120).Select(i => $"h{i}.test")]);
         world.PassSeconds(330);
         Assert.Equal(105, world.Ca.Orders.Count);
+    }
+
+    [Theory]
+    [InlineData(HttpStatusCode.TooManyRequests, 3, 1)]
+    [InlineData(HttpStatusCode.NotFound, 5, 1)]
+    [InlineData(HttpStatusCode.NotFound, 6, 2)]
+    public void Order_SurvivesBriefErrors_AtEachStep(HttpStatusCode status, int count, int orders)
+    {
+        for (var step = 0; step < 7; step++)
+        {
+            using var world = new World();
+            foreach (var answer in Enumerable.Repeat(HttpStatusCode.OK, step).Concat(Enumerable.Repeat(status, count)))
+            {
+                world.Ca.Faults.Enqueue(answer);
+            }
+
+            world.PassSeconds(150);
+            Assert.Empty(world.Ca.Faults);
+            Assert.NotNull(world.Certificate.NotAfter);
+            Assert.Equal(orders, world.Ca.Orders.Count);
+        }
+    }
+
+    [Fact]
+    public void Console_HasKeysThatNoProxyEverGets()
+    {
+        using var world = new World();
+        world.PassSeconds(5);
+        List<string> keys = [world.Row.Key];
+        world.SetHosts();
+        world.Change(request => request.Spec.Console = new ConsoleSpec { Host = Host, Port = 8443 });
+        Assert.Null(ConsoleSettings.CertificateOf(world.View));
+        foreach (var hours in new[] { 1, 145 })
+        {
+            world.PassHours(hours);
+            keys.Add(ConsoleSettings.CertificateOf(world.View)!.Key);
+            Assert.Null(ProxyItems.Of(world.View, world.Row));
+        }
+
+        world.Change(request => request.Spec.Console = null);
+        var older = NodeCapabilities.All.Where(c => c != NodeCapabilities.EdgeOptions).Select(c => c.Name).ToList();
+        Assert.Contains("--console", ManagerCapabilities.AdmissionError(world.View, older));
+        world.SetHosts(Host);
+        Assert.Null(ProxyItems.Of(world.View, world.Row));
+        world.PassSeconds(5);
+        Assert.NotNull(ProxyItems.Of(world.View, world.Row));
+        Assert.Distinct(keys.Append(world.Row.Key));
+    }
+
+    [Fact]
+    public void NewLocalCa_ReplacesItsCertificatesOnce()
+    {
+        using var world = new World();
+        world.SetHosts("a.internal");
+        world.PassSeconds(2);
+        var root = X509Certificate2.CreateFromPem(world.Change(r => r.RotateLocalCa = true).LocalCaCertificate);
+        world.PassSeconds(2);
+        var chain = world.View.Find<HostCertificate>("a.internal")!.Chain;
+        world.PassSeconds(2);
+        Assert.Equal(root.Subject, X509Certificate2.CreateFromPem(chain).Issuer);
+        Assert.Equal(chain, world.View.Find<HostCertificate>("a.internal")!.Chain);
     }
 
     internal sealed class World : IProxyStatuses, IDisposable

@@ -16,6 +16,7 @@ public sealed class RouteSettingTests : CommandLineTest
     [
         "a.test:80", "B.test/Api/:1", "*.", "w.test", " ", "\r\n", ",sticky", ", strip-prefix", ",allow=::1",
         ",allow=10.0.0.0/8", ",compress", ",redirect=C.test", ",", "/", ":", "é", "9",
+        ",basic-auth=U", ",forward-auth=L.test/A?b=c", ",auth-header=X-U", ",redirect=/A", ",redirect=https://b.test/",
     ];
 
     [Theory]
