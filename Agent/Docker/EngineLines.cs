@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Google.Protobuf;
@@ -72,21 +73,34 @@ internal sealed class EngineLines(LogStream stream)
             : (null, 0);
     }
 
+    // Where the next piece begins; -1 if there is none.
+    private static int EndOfPiece(ReadOnlySpan<byte> text, ReadOnlySpan<byte> stamp)
+    {
+        // JSON replaces each byte of a cut or invalid character by three.
+        for (var end = Piece; end < text.Length && end <= 3 * Piece; end += 2)
+        {
+            if (end == Piece ? ParseTime(text[end..]).Time is not null : text[end..].StartsWith(stamp))
+            {
+                return end;
+            }
+        }
+
+        return -1;
+    }
+
     private void Read(ReadOnlySpan<byte> line, List<LogMessage> messages)
     {
         var (time, length) = ParseTime(line);
-        while (true)
+        var text = line[length..];
+        var joined = new ArrayBufferWriter<byte>(line.Length);
+        while (length > 0 && EndOfPiece(text, line[..length]) is var end and >= 0)
         {
-            var text = line[length..];
-            var (next, nextLength) = text.Length > Piece ? ParseTime(text[Piece..]) : default;
-            messages.Add(new LogMessage { Stream = stream, Timestamp = time, Data = ByteString.CopyFrom(next is null ? text : text[..Piece]) });
-            if (next is null)
-            {
-                return;
-            }
-
-            (time, length) = (next, nextLength);
-            line = text[Piece..];
+            joined.Write(text[..end]);
+            text = text[(end + ParseTime(text[end..]).Length)..];
         }
+
+        joined.Write(text);
+        var data = UnsafeByteOperations.UnsafeWrap(joined.WrittenMemory);
+        messages.Add(new LogMessage { Stream = stream, Timestamp = time, Data = data });
     }
 }

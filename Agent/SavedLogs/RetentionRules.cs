@@ -16,6 +16,7 @@ internal static class RetentionRules
         deletion.Stack == source.Stack
         && source.Version <= deletion.Version
         && !deletion.KeptServiceIds.Contains(source.ServiceId)
+        && (deletion.ServiceIds.Count == 0 || deletion.ServiceIds.Contains(source.ServiceId))
         && (deletion.ServiceNames.Count == 0 || deletion.ServiceNames.Contains(source.ServiceName)));
 
     /// <summary>

@@ -60,7 +60,7 @@ internal sealed class HistoryCopies(
     }
 
     private static string Unanswered(Node manager) =>
-        $"manager {manager.DisplayName()} does not answer; what only it has recorded is missing";
+        $"manager {manager.DisplayName()} does not answer, or is starting; what only it has recorded is missing";
 
     private IEnumerable<Node> Others()
     {

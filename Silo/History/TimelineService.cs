@@ -1,3 +1,4 @@
+using Google.Protobuf.Collections;
 using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
@@ -69,7 +70,15 @@ internal sealed class TimelineService(
     {
         return AnswerAsync(async () =>
         {
-            var response = await new LogDeletions(store, time).DeleteAsync(request, context.CancellationToken);
+            var response = new DeleteSavedLogsResponse();
+            var own = UserCall.Deployer is null ? null : await ListOwnServicesAsync(request.Stack, response.Warnings);
+            if (own is [])
+            {
+                return response;
+            }
+
+            var deletions = new LogDeletions(store, time) { OnlyServices = own ?? [] };
+            response.MergeFrom(await deletions.DeleteAsync(request, context.CancellationToken));
             var subject = string.Join(", ", request.ServiceNames.DefaultIfEmpty(request.Stack));
             var text = $"{UserCall.UserName} deleted the saved logs of {subject}";
             var happened = TimelineEvents.New(TimelineEvent.Types.Kind.History, history.Timeline.Now, text);
@@ -85,6 +94,23 @@ internal sealed class TimelineService(
         var happened = TimelineEvents.New(TimelineEvent.Types.Kind.History, at, request.Text);
         history.Timeline.Record(happened.On(store.Current.Find<Node>(NodeIdOf(context))));
         return Task.FromResult(new ReportHistoryNoteResponse());
+    }
+
+    // Only the timeline remembers who has owned a removed service.
+    private async Task<List<string>> ListOwnServicesAsync(string stack, RepeatedField<string> warnings)
+    {
+        var query = new EventQuery { Stack = stack, Limit = EventFilter.MaxEvents };
+        query.Kinds.Add(TimelineEvent.Types.Kind.Change);
+        var (list, _) = await copies.ListEventsAsync(new EventFilter(query, store.Current, deployer: null));
+        var changes = list.Events.Where(change => change.Services.Count == 1).ToList();
+        var own = changes.Where(change => change.Owner == stack).Select(change => change.Services[0].Id).ToHashSet();
+        var isUncertain = list.HasMore || history.Timeline.WriteError is not null;
+        if (isUncertain || changes.Exists(change => !own.Contains(change.Services[0].Id)))
+        {
+            warnings.Add($"saved logs of {stack} that are not known to be this deployer's stay until they expire");
+        }
+
+        return [.. own];
     }
 
     private async Task FollowAsync(EventQuery request, IServerStreamWriter<EventList> stream, ServerCallContext context)

@@ -13,6 +13,9 @@ public sealed class LogDeletions(ISwarmStore store, TimeProvider time)
     private const int MaxBytes = 256 << 10;
     private const int MaxRequestBytes = 16 << 10;
 
+    /// <summary>Unless it is empty, no other service loses its logs.</summary>
+    public IReadOnlyList<string> OnlyServices { get; init; } = [];
+
     /// <exception cref="UseCaseException">The request is invalid, or cannot be stored.</exception>
     public async Task<DeleteSavedLogsResponse> DeleteAsync(
         DeleteSavedLogsRequest request, CancellationToken cancellationToken)
@@ -53,6 +56,7 @@ public sealed class LogDeletions(ISwarmStore store, TimeProvider time)
         {
             Stack = request.Stack,
             ServiceNames = { request.ServiceNames },
+            ServiceIds = { OnlyServices },
             KeptServiceIds = { existing.Select(service => service.Id) },
             Version = view.Version,
             Time = now.ToTimestamp(),
@@ -67,6 +71,7 @@ public sealed class LogDeletions(ISwarmStore store, TimeProvider time)
         return new StoreTransaction().Update(cluster);
 
         bool IsRepeated(LogDeletion earlier) => earlier.Stack == request.Stack
-            && (request.ServiceNames.Count == 0 || earlier.ServiceNames.Equals(request.ServiceNames));
+            && (request.ServiceNames.Count == 0 || earlier.ServiceNames.Equals(request.ServiceNames))
+            && (OnlyServices.Count == 0 || earlier.ServiceIds.DefaultIfEmpty("").All(OnlyServices.Contains));
     }
 }

@@ -21,11 +21,11 @@ internal static class ServiceEvents
             return [];
         }
 
-        return [TimelineEvents.New(Kind.Change, time, text).Of(service.Id, service.Spec.Annotations)];
+        return [Change(service, time, text)];
     }
 
     public static TimelineEvent Removal(Service service, Timestamp time) =>
-        TimelineEvents.New(Kind.Change, time, "the service was removed").Of(service.Id, service.Spec.Annotations);
+        Change(service, time, "the service was removed");
 
     public static IEnumerable<TimelineEvent> Of(Release? old, Release release, Timestamp time)
     {
@@ -52,6 +52,13 @@ internal static class ServiceEvents
             end.IsFailure = release.Outcome is Outcome.Failed or Outcome.RolledBack;
             yield return end;
         }
+    }
+
+    private static TimelineEvent Change(Service service, Timestamp time, string text)
+    {
+        var happened = TimelineEvents.New(Kind.Change, time, text).Of(service.Id, service.Spec.Annotations);
+        happened.Owner = service.Owner;
+        return happened;
     }
 
     private static TimelineEvent Of(Release release, Timestamp time, string text, string detail)

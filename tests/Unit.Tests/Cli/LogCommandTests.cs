@@ -45,7 +45,8 @@ public sealed class LogCommandTests : CommandLineTest
             "t1@n1❯ 2030-01-01T00:00:01.0000000Z a=b hello",
             await DoAsync("-n", "task", "logs", "t1", "--follow", "--tail", "10", "--since", "2030-01-01T00:00:00Z", "--timestamps", "--details"));
         var options = new LogSubscriptionOptions { Follow = true, Tail = -11, Since = new Timestamp { Seconds = 1893456000 } };
-        Assert.Equal(new SubscribeLogsRequest { Selector = new LogSelector { TaskIds = { "t1" } }, Options = options }, Logs.Request);
+        var selector = new LogSelector { TaskIds = { "t1" } };
+        Assert.Equal(new SubscribeLogsRequest { Selector = selector, Options = options, Saved = new() }, Logs.Request);
         await FailsAsync("--tail: \"some\" must be", "task", "logs", "t1", "--tail", "some");
         await FailsAsync("--since: \"soon\" is not a duration", "task", "logs", "t1", "--since", "soon");
         await FailsAsync("--since: \"2030-99\" must be", "task", "logs", "t1", "--since", "2030-99");

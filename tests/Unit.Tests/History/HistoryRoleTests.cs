@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Agent.SavedLogs;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.History;
 using SwarmOrleans.Silo.History;
@@ -53,9 +54,17 @@ public sealed class HistoryRoleTests(DeployerWorld world) : IClassFixture<Deploy
         var client = Client(world.Grpc);
         await DeployerWorld.AssertDeniedAsync(
             "outside", client.DeleteSavedLogsAsync(new() { Stack = "bank" }, cancellationToken: Stop));
+        var timeline = world.Services.GetRequiredService<ManagerHistory>().Timeline;
+        var spec = new ServiceSpec { Annotations = new() { Labels = { ["com.docker.stack.namespace"] = "shop" } } };
+        timeline.Record(ServiceEvents.Removal(new Service { Id = "earlier", Spec = spec }, timeline.Now));
+        timeline.Record(ServiceEvents.Removal(new Service { Id = "own", Spec = spec, Owner = "shop" }, timeline.Now));
+
         await client.DeleteSavedLogsAsync(new() { Stack = "shop" }, cancellationToken: Stop);
-        await client.DeleteSavedLogsAsync(new() { Stack = "shop" }, cancellationToken: Stop);
-        Assert.Equal("shop", Assert.Single(world.View.Cluster!.LogDeletions).Stack);
+        var response = await client.DeleteSavedLogsAsync(new() { Stack = "shop" }, cancellationToken: Stop);
+        Assert.Contains(response.Warnings, warning => warning.EndsWith("until they expire", StringComparison.Ordinal));
+        var policy = new SavedLogPolicy { Deletions = { Assert.Single(world.View.Cluster!.LogDeletions) } };
+        Assert.True(RetentionRules.IsDeleted(new SavedLogSource { Stack = "shop", ServiceId = "own" }, policy));
+        Assert.False(RetentionRules.IsDeleted(new SavedLogSource { Stack = "shop", ServiceId = "earlier" }, policy));
     }
 
     [Theory]

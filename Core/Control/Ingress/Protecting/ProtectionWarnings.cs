@@ -1,4 +1,5 @@
 using System.Net;
+using Google.Protobuf.Collections;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Control;
@@ -53,7 +54,7 @@ internal static class ProtectionWarnings
         }
     }
 
-    private static IEnumerable<ServiceRoute> RoutesOf(Service? service) =>
+    private static RepeatedField<ServiceRoute> RoutesOf(Service? service) =>
         service is { PendingDelete: false } ? service.Spec.Routes : [];
 
     private static ServiceRoute? Match(ILookup<string, ServiceRoute> byHost, ServiceRoute route) =>

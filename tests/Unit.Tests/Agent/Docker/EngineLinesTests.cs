@@ -25,8 +25,9 @@ public sealed class EngineLinesTests
     public void LongLine_LosesTheTimesOfItsPieces()
     {
         var piece = new string('x', 16 << 10);
-        var messages = new EngineLines(LogStream.Stdout).Add(Encoding.UTF8.GetBytes($"{Stamp}{piece}{Stamp}{piece}{Stamp}end\n"));
-        Assert.Equal([piece, piece, "end\n"], messages.Select(m => m.Data.ToStringUtf8()));
+        var cut = $"{piece[1..]}\uFFFD";
+        var messages = new EngineLines(LogStream.Stdout).Add(Encoding.UTF8.GetBytes($"{Stamp}{piece}{Stamp}{cut}{Stamp}end\n"));
+        Assert.Equal([$"{piece}{cut}end\n"], messages.Select(m => m.Data.ToStringUtf8()));
     }
 
     [Theory]
@@ -36,7 +37,7 @@ public sealed class EngineLinesTests
     {
         var piece = new string('x', 16 << 10);
         var messages = new EngineLines(LogStream.Stdout).Add(Encoding.UTF8.GetBytes($"{stamp}one\n{stamp}{piece}{stamp}end\n"));
-        Assert.Equal(["one\n", piece, "end\n"], messages.Select(m => m.Data.ToStringUtf8()));
+        Assert.Equal(["one\n", $"{piece}end\n"], messages.Select(m => m.Data.ToStringUtf8()));
         Assert.All(messages, m => Assert.Equal(new Google.Protobuf.WellKnownTypes.Timestamp { Seconds = 1893456007, Nanos = 12 }, m.Timestamp));
     }
 }

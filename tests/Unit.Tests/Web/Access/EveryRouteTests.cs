@@ -11,7 +11,7 @@ public sealed class EveryRouteTests : ConsoleWorld
     private static readonly string[] Readable =
     [
         "/logout", "/live/{**path}", "/log/services/{id}", "/log/tasks/{id}", "/log/services/{id}/download",
-        "/log/tasks/{id}/download", "/{**path}",
+        "/log/tasks/{id}/download", "/log/stacks/{id}", "/log/stacks/{id}/download", "/log/requests/{id}", "/{**path}",
     ];
 
     private static readonly string[] OfStacks = ["/services/{id}/change", "/stacks/{name}/rollback"];
