@@ -6,7 +6,7 @@ using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 namespace SwarmOrleans.Control.History;
 
 /// <summary>Changes of services, and releases. They quote no value that may be secret. Pure.</summary>
-internal static class ServiceEvents
+public static class ServiceEvents
 {
     public static IEnumerable<TimelineEvent> Of(Service? old, Service service, Timestamp time)
     {

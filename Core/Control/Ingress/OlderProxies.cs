@@ -30,7 +30,7 @@ public static class OlderProxies
     /// An older proxy answers 403 for what it cannot serve safely. That depends on no node's version, since a process
     /// can be older than its agent.
     /// </summary>
-    internal static ProxyService ServiceWith(IReadOnlyList<ServiceRoute> routes)
+    public static ProxyService ServiceWith(IReadOnlyList<ServiceRoute> routes)
     {
         var service = new ProxyService();
         foreach (var route in routes)

@@ -1,3 +1,5 @@
+using SwarmOrleans.Lab.Engines;
+using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.ComposeDifferential;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;

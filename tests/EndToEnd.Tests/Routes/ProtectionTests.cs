@@ -1,3 +1,4 @@
+using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.ComposeDifferential;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 

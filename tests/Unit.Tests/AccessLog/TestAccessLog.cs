@@ -43,7 +43,7 @@ internal sealed class TestAccessLog : IDisposable
         Cause: null);
 
     public static Route RouteOf(string host, string serviceId) =>
-        new(new ServiceRoute { Host = host }, serviceId, new LoadBalancer(), new());
+        new(new ServiceRoute { Host = host }, serviceId, new LoadBalancer(), new()) { Service = new(new(), null) };
 
     public static IEnumerable<string> Paths(int first, int count) =>
         Enumerable.Range(first, count).Select(i => $"/{i}");

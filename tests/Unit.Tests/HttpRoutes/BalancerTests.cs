@@ -41,7 +41,7 @@ public sealed class BalancerTests : WireWorld
 
     [Fact]
     public void AnyBytes_AreDecided_WithinTheLimit() =>
-        Gen.Select(Gen.OneOfConst("PROXY ", Binary, ""), Gen.OneOfConst(Pieces).Array[0, 8]).Seeded().Sample(
+        Gen.Select(Gen.OneOf("PROXY ", Binary, ""), Gen.OneOf(Pieces).Array[0, 8]).Seeded().Sample(
             (start, parts) =>
             {
                 var input = Bytes((start + string.Concat(parts)).PadRight(ProxyHeader.MaxBytes));

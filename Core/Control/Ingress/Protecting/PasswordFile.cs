@@ -8,7 +8,7 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Control;
 
 /// <summary>Reads the htpasswd lines of a secret. No error quotes its content. Pure.</summary>
-internal static partial class PasswordFile
+public static partial class PasswordFile
 {
     public const int MaxBytes = 128 << 10;
 

@@ -53,7 +53,7 @@ public sealed class PasswordFileTests
     }
 
     [Fact]
-    public void AnyFile_IsRefused_OrHasOnlyItsOwnHashes() => Gen.OneOfConst(Pieces).Array[0, 6].Seeded().Sample(
+    public void AnyFile_IsRefused_OrHasOnlyItsOwnHashes() => Gen.OneOf(Pieces).Array[0, 6].Seeded().Sample(
         parts =>
         {
             var parsed = new ProxyPasswords();

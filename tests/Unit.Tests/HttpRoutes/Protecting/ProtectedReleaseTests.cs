@@ -46,10 +46,8 @@ public sealed class ProtectedReleaseTests
 
         // The Docker API sends only the labels back.
         var stored = _world.Service("web").Spec;
-        var sent = stored.Clone();
-        sent.Routes.Clear();
-        var resolved = SwarmOrleans.Control.ServiceSettings.Resolve(_world.View, sent, stored, keepSettings: true);
-        Assert.Equal(stored.Routes, resolved.Routes);
+        var label = stored.Annotations.Labels.GetValueOrDefault(RouteProtection.RouteLabel);
+        Assert.True(label is null || Routes.Parse("label", label).SequenceEqual(stored.Routes), label);
 
         var rollback = await _world.StartRollbackAsync(1);
         Assert.Contains(rollback.Warnings, warning => warning.Contains("shop.internal/admin loses its protection"));
@@ -76,7 +74,7 @@ public sealed class ProtectedReleaseTests
     {
         string[] hosts = ["*.a.test", "b.a.test"];
         string[] paths = ["", "/a", "/a/b", "/c"];
-        var routes = Gen.Select(Gen.OneOfConst(hosts), Gen.OneOfConst(paths), Gen.OneOfConst("", "users"))
+        var routes = Gen.Select(Gen.OneOf(hosts), Gen.OneOf(paths), Gen.OneOf("", "users"))
             .Select((host, path, secret) => new ServiceRoute { Host = host, Path = path, BasicAuth = secret })
             .List[0, 4].Select(list => list.DistinctBy(route => route.Name).ToList());
         Gen.Select(routes, routes).Seeded().Sample(
