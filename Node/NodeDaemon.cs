@@ -281,6 +281,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
         var lacksEngine = options.ExpectsDocker && executor is ProcessExecutor;
         var joinWarnings = new JoinWarningsFile(state.Path);
         SwarmAgent? agent = null;
+        await using var export = new ClusterExport(() => agent?.Manager);
         agent = new SwarmAgent(new AgentOptions
         {
             Executor = executor,
@@ -308,6 +309,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             OnSessionMessage = message =>
             {
                 renewer.Observe(message);
+                export.Set(message.ExportsTelemetry, message.Node?.Description?.Hostname ?? options.Hostname);
                 joinWarnings.Answer(message, docker.Overlay);
             },
             OnAssignments = message =>

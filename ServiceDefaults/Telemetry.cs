@@ -14,7 +14,7 @@ namespace SwarmOrleans.ServiceDefaults;
 public sealed class Telemetry : IAsyncDisposable
 {
     // Of HTTP there are no spans: most requests are heartbeats, and streams that stay open for days.
-    private const string Product = "SwarmOrleans.*";
+    internal const string Product = "SwarmOrleans.*";
 
     /// <summary>Names of the meters that are exported.</summary>
     public static readonly IReadOnlyList<string> Meters =
@@ -26,6 +26,10 @@ public sealed class Telemetry : IAsyncDisposable
 
     /// <summary>Id of the node that this process is, once it is known: a field of its exported log.</summary>
     public static string? NodeId { get; set; }
+
+    /// <summary>The variables name a collector.</summary>
+    public static bool HasEndpoint =>
+        !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT"));
 
     /// <summary>Makes loggers.</summary>
     public ILoggerFactory LoggerFactory => _services.GetRequiredService<ILoggerFactory>();
@@ -64,6 +68,9 @@ public sealed class Telemetry : IAsyncDisposable
             // Audit records are exported at every log level. They have their own files, so the console gets only write errors.
             logging.AddFilter<ConsoleLoggerProvider>("SwarmOrleans.Silo.Auditing", LogLevel.Error);
             logging.AddFilter("SwarmOrleans.Silo.Auditing", LogLevel.Information);
+            logging.AddFilter<ConsoleLoggerProvider>(TimelineLog.Category, LogLevel.None);
+            logging.AddFilter(TimelineLog.Category, LogLevel.Information);
+            logging.AddProvider(new TimelineLog());
             logging.AddSimpleConsole(console =>
             {
                 console.SingleLine = true;
@@ -72,7 +79,7 @@ public sealed class Telemetry : IAsyncDisposable
                 console.ColorBehavior = LoggerColorBehavior.Disabled;
             });
         });
-        return new Telemetry(string.IsNullOrEmpty(Environment.GetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT")) ? services.BuildServiceProvider() : Export(services, serviceName));
+        return new Telemetry(HasEndpoint ? Export(services, serviceName) : services.BuildServiceProvider());
     }
 
     /// <inheritdoc />

@@ -69,5 +69,14 @@ internal static class StatusNotes
         }
     }
 
+    public static void SetListened(SwarmTaskStatus previous, SwarmTaskStatus next, bool hasListened)
+    {
+        next.HasListened = previous.HasListened || hasListened;
+        if (next.State == previous.State && next.HasListened != previous.HasListened)
+        {
+            next.Message += "; it listens";
+        }
+    }
+
     private static Phase? PhaseOf(SwarmTaskStatus status) => status.Container?.Lifecycle?.Phase;
 }

@@ -35,6 +35,9 @@ public sealed partial class SwarmAgent(AgentOptions options)
     /// <summary>Completes with the first session.</summary>
     public Task Ready => _ready.Task;
 
+    /// <summary>Calls the manager of the latest session; null before the first.</summary>
+    public CallInvoker? Manager { get; private set; }
+
     /// <summary>How many tasks of services run on this node; null if that is unknown.</summary>
     public Task<int?> CountRunningAsync(CancellationToken cancellationToken) =>
         RunningTasks.CountAsync(_worker, options.Executor.GuardedEngine, options.TimeProvider, cancellationToken);
@@ -191,6 +194,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
         _backoff = TimeSpan.Zero;
         _hadSession = true;
         _refusals.NoteSession();
+        Manager = link.Invoker;
         await HandleAsync(messages.Current, link, ending.Token);
         LogSessionBegun(link.Address, _sessionId);
         worker.ReportAll();

@@ -17,6 +17,7 @@ internal sealed class ContainerSupervisor
     private readonly List<IReadinessCheck> _readinessChecks = [];
     private readonly ISupervisionPolicy _policy;
     private readonly PortMonitor? _ports;
+    private readonly FirstReadiness? _first;
     private readonly TimeProvider _time;
     private TimeSpan _checkPause;
 
@@ -35,9 +36,15 @@ internal sealed class ContainerSupervisor
             _ports = new PortMonitor(
                 scanner, () => task.Assigned().RoutedPorts, () => task.Status.Current, OnPortsChanged, time);
             _readinessChecks.Add(_ports);
+
+            // A scanner has one caller.
+            var second = task.Controller.PortScanner!;
+            _first = new FirstReadiness(
+                second, () => task.Assigned().Readiness, () => task.Status.Current, OnPortsChanged, time);
+            _readinessChecks.Add(_first);
         }
 
-        task.Status.TakeNotesFrom(task.Controller, _ports);
+        task.Status.TakeNotesFrom(task.Controller, _ports, _first);
         var restartsInPlace = task.Expanded.JobIteration is null && task.Expanded.Spec.RestartsInPlace();
         _policy = restartsInPlace && task.Controller.Restartable is { } container
             ? new InPlacePolicy(task, container, _ports, _changed, time)
@@ -61,6 +68,7 @@ internal sealed class ContainerSupervisor
         if (hasNewPorts)
         {
             _ports?.Wake();
+            _first?.Wake();
         }
 
         _changed.Set();
@@ -75,6 +83,7 @@ internal sealed class ContainerSupervisor
         using var ended = new CancellationTokenSource();
         var supervising = SuperviseAsync(untilReady, cancellationToken);
         var scanning = _ports?.RunAsync(ended.Token) ?? Task.CompletedTask;
+        var checking = _first?.RunAsync(ended.Token) ?? Task.CompletedTask;
         try
         {
             if (await supervising)
@@ -91,6 +100,7 @@ internal sealed class ContainerSupervisor
         {
             ended.Cancel();
             await scanning;
+            await checking;
         }
 
         throw new OperationCanceledException(cancellationToken);

@@ -74,7 +74,8 @@ internal sealed partial class TaskRunner
 
         var isNew = task.DesiredState != _task.DesiredState;
         var previous = Interlocked.Exchange(ref _task, task);
-        _supervisor?.Wake(hasNewPorts: !previous.RoutedPorts.Equals(task.RoutedPorts));
+        var hasSamePorts = previous.RoutedPorts.Equals(task.RoutedPorts) && Equals(previous.Readiness, task.Readiness);
+        _supervisor?.Wake(hasNewPorts: !hasSamePorts);
         _prefetcher.Request(task.Prefetch);
         if (!isNew)
         {

@@ -21,6 +21,7 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
     private volatile SwarmTaskStatus _status = first;
     private ITaskController? _controller;
     private PortMonitor? _ports;
+    private FirstReadiness? _first;
     private bool _isListedAsRunning;
 
     public SwarmTaskStatus Current => _status;
@@ -30,15 +31,16 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
         get
         {
             var warnings = _controller?.Warnings ?? [];
-            return _ports?.Warning is { } warning ? warnings.Append(warning) : warnings;
+            return warnings.Append(_ports?.Warning).Append(_first?.Warning).OfType<string>();
         }
     }
 
     /// <summary>From now on, reports have their warnings, the health check's output and the closed ports.</summary>
-    public void TakeNotesFrom(ITaskController controller, PortMonitor? ports)
+    public void TakeNotesFrom(ITaskController controller, PortMonitor? ports, FirstReadiness? readiness)
     {
         _controller = controller;
         _ports = ports;
+        _first = readiness;
     }
 
     /// <summary>
@@ -161,7 +163,8 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
 
     private void AddNotes(SwarmTaskStatus status)
     {
-        StatusNotes.SetClosedPorts(_status, status, _ports?.Closed);
+        StatusNotes.SetClosedPorts(_status, status, _ports?.Closed ?? _first?.Obstacle);
+        StatusNotes.SetListened(_status, status, _first?.HasPassed == true);
         StatusNotes.SetHealthOutput(_status, status, _controller?.HealthOutput ?? "");
         StatusNotes.SetNestedVolumes(_status, status, _controller?.NestedVolumes);
     }

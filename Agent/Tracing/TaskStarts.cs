@@ -68,6 +68,7 @@ internal sealed class TaskStarts
         var current = Activity.Current;
         if (Source.StartActivity(SpanNames.Start, ActivityKind.Internal, parent) is { } span)
         {
+            span.SetTag("Service", task.ServiceAnnotations?.Name).SetTag("Slot", (long)task.Slot);
             _spans[task.Id] = span.SetTag("NodeId", task.NodeId).SetTag("ServiceId", task.ServiceId).SetTag("TaskId", task.Id);
         }
 

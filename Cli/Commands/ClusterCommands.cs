@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Google.Protobuf.Collections;
+using SwarmOrleans.Cli.Commands.Exporting;
 using SwarmOrleans.Cli.Commands.History;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
@@ -80,6 +81,7 @@ internal static class ClusterCommands
             .Add("  Image quota", spec.ImageQuotaBytes > 0 ? Text.Size(spec.ImageQuotaBytes) : null)
             .Add("  Log limit", spec.DisableLogLimit ? "off" : "on")
             .Add("  Saved logs", LogRetentionFlags.Describe(spec.LogRetention))
+            .Add("  Telemetry", TelemetryFlags.Describe(spec.Telemetry))
             .Add("  Encrypt networks", spec.EncryptNetworks ? "on" : "off")
             .Add("  Encrypt traffic", TrafficFlag.Describe(cluster.TrafficEncryption))
             .Add("  Automatic backups", BackupReport.Describe(spec.BackupPolicy))
@@ -142,6 +144,8 @@ internal static class ClusterCommands
         command.Add(logLimit);
         var retention = new LogRetentionFlags(globals);
         retention.AddTo(command);
+        var telemetry = new TelemetryFlags(globals);
+        telemetry.AddTo(command);
         var authority = new AuthorityFlags();
         authority.AddTo(command);
         var locking = new LockingFlags();
@@ -213,6 +217,7 @@ internal static class ClusterCommands
                 var other => throw new CommandException($"--rotate-join-token: \"{other}\" must be worker or manager"),
             };
             await retention.ApplyAsync(result, spec, cancellationToken);
+            await telemetry.ApplyAsync(result, spec, cancellationToken);
             await backups.ApplyAsync(result, spec, client, globals.Error, cancellationToken);
             await encryption.ApplyAsync(result, spec, client, globals.Error, cancellationToken);
             locking.Apply(result, spec, rotation);

@@ -23,6 +23,11 @@ internal static class ImageCommands
             HelpName = "OS/ARCH[/VARIANT]",
         };
         var command = new Command("push", "Copy an image to the managers, and print its reference") { image, archive, name, platform };
+        var expire = new Option<bool>("--expire")
+        {
+            Description = "let the image expire when no release needs it, like one that compose up has built",
+        };
+        command.Add(expire);
         command.SetAction(async (result, cancellationToken) =>
         {
             var (source, file) = (result.GetValue(image), result.GetValue(archive));
@@ -31,7 +36,7 @@ internal static class ImageCommands
             _ = local ?? file ?? throw new CommandException("name an image of the local engine, or pass --archive");
             var wanted = result.GetValue(platform) is { } text ? ImagePlatform.Parse(platform.Name, text) : null;
             await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.ImageStore], cancellationToken);
-            var pusher = new ImagePusher(globals, result) { Platform = wanted };
+            var pusher = new ImagePusher(globals, result) { Platform = wanted, Expires = result.GetValue(expire) };
             var response = file is null
                 ? await pusher.PushLocalAsync(
                     local!, await LocalDocker.FindAsync(local!, null, cancellationToken) ?? throw new CommandException($"the local engine has no image {local}"), target ?? TargetOf("IMAGE", local), cancellationToken)

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Aspire.Hosting.Publishing;
 using SwarmOrleans.Hosting;
@@ -19,6 +20,7 @@ public static partial class SwarmEnvironmentExtensions
         var application = NotInName().Replace(AppHostSuffix().Replace(builder.Environment.ApplicationName.ToLowerInvariant(), ""), "-").Trim('-');
         var environment = new SwarmEnvironmentResource(
             name, application.Length == 0 ? null : $"{application}-{name.ToLowerInvariant()}", builder.AppHostDirectory, SwarmPrograms.FindSwarmctl(builder.AppHostAssembly));
+        environment.AspireEnvironment = builder.Environment.EnvironmentName;
         if (builder.ExecutionContext.IsRunMode)
         {
             return builder.CreateResourceBuilder(environment);
@@ -63,6 +65,36 @@ public static partial class SwarmEnvironmentExtensions
         return builder;
     }
 
+    /// <summary>Changes the generated Compose file as a whole, as for its networks and volumes.</summary>
+    public static IResourceBuilder<SwarmEnvironmentResource> ConfigureComposeFile(
+        this IResourceBuilder<SwarmEnvironmentResource> builder, Action<JsonObject> configure)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.Resource.ConfigureFile += configure;
+        return builder;
+    }
+
+    /// <summary>Deploys the Aspire dashboard behind a route, and sends it the telemetry of all projects.</summary>
+    public static IResourceBuilder<SwarmEnvironmentResource> WithDashboard(
+        this IResourceBuilder<SwarmEnvironmentResource> builder) => builder.WithDashboard(_ => { });
+
+    /// <summary>The same, with options.</summary>
+    public static IResourceBuilder<SwarmEnvironmentResource> WithDashboard(
+        this IResourceBuilder<SwarmEnvironmentResource> builder, Action<SwarmDashboardOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(configure);
+        var options = new SwarmDashboardOptions();
+        configure(options);
+        options.Host = options.Host is null ? null : RequireHost(options.Host, nameof(configure));
+        if (builder.ApplicationBuilder.ExecutionContext.IsPublishMode)
+        {
+            builder.Resource.Dashboard = new Dashboard(builder, options);
+        }
+
+        return builder;
+    }
+
     /// <summary>On a swarm, routes a host name to the resource's first HTTP endpoint.</summary>
     /// <typeparam name="T">A project or container.</typeparam>
     /// <param name="builder">The resource.</param>
@@ -72,6 +104,15 @@ public static partial class SwarmEnvironmentExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         return builder.WithAnnotation(new RouteAnnotation(RequireHost(host, nameof(host))));
+    }
+
+    /// <summary>On a swarm, adds a route with options to the resource's first HTTP endpoint.</summary>
+    public static IResourceBuilder<T> WithSwarmRoute<T>(
+        this IResourceBuilder<T> builder, string host, Action<SwarmRouteOptions> configure)
+        where T : IComputeResource, IResourceWithEndpoints
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder.WithAnnotation(new RouteAnnotation(RequireHost(host, nameof(host)), configure));
     }
 
     /// <summary>On a swarm, checks the resource's health with a command in its container. <c>WaitFor</c> and traffic then wait until that succeeds.</summary>

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Aspire.Hosting.Pipelines;
 using SwarmOrleans.Hosting.Deploying;
 
@@ -27,6 +28,13 @@ public sealed class SwarmEnvironmentResource : Resource, IComputeEnvironmentReso
     internal string AppHostDirectory { get; }
 
     internal string Swarmctl { get; }
+
+    /// <summary>The value of <c>--environment</c>, such as Production.</summary>
+    internal string AspireEnvironment { get; set; } = "";
+
+    internal Action<JsonObject>? ConfigureFile { get; set; }
+
+    internal Dashboard? Dashboard { get; set; }
 
     /// <inheritdoc />
     public ReferenceExpression GetHostAddressExpression(EndpointReference endpointReference)

@@ -93,6 +93,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
         || !Equals(sent.Endpoint, task.Endpoint)
         || !sent.Networks.Equals(task.Networks)
         || !sent.RoutedPorts.Equals(task.RoutedPorts)
+        || !Equals(sent.Readiness, task.Readiness)
         || !sent.Volumes.Equals(task.Volumes)
         || !sent.AssignedGenericResources.Equals(task.AssignedGenericResources);
 

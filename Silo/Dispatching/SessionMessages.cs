@@ -20,17 +20,19 @@ internal sealed class SessionMessages
         var (keys, root) = (view.Cluster?.NetworkBootstrapKeys.ToList() ?? [], view.Cluster?.RootCa?.CaCert ?? ByteString.Empty);
         var disablesLogLimit = view.Cluster?.Spec?.DisableLogLimit == true;
         var encryptsNetworks = view.Cluster?.Spec?.EncryptNetworks == true;
+        var exportsTelemetry = view.Cluster?.Spec?.Telemetry is not null;
         var savedLogs = new SavedLogPolicy { Retention = view.Cluster?.Spec?.LogRetention };
         savedLogs.Deletions.AddRange(view.Cluster?.LogDeletions ?? []);
         return _last is { } last && managers.SequenceEqual(last.Managers) && keys.SequenceEqual(last.Keys) && root == last.Root
             && disablesLogLimit == last.DisablesLogLimit && encryptsNetworks == last.EncryptsNetworks
-            && savedLogs.Equals(last.SavedLogs)
+            && savedLogs.Equals(last.SavedLogs) && exportsTelemetry == last.ExportsTelemetry
             ? last
             : _last = new Common(managers, keys, root, view.Cluster?.VXLANUDPPort ?? 0)
             {
                 DisablesLogLimit = disablesLogLimit,
                 EncryptsNetworks = encryptsNetworks,
                 SavedLogs = savedLogs,
+                ExportsTelemetry = exportsTelemetry,
             };
     }
 
@@ -45,6 +47,7 @@ internal sealed class SessionMessages
         DisableLogLimit = common.DisablesLogLimit,
         EncryptNetworks = common.EncryptsNetworks,
         SavedLogs = common.SavedLogs,
+        ExportsTelemetry = common.ExportsTelemetry,
     };
 
     /// <summary>Managers, keys of the networks, root, and the port of overlay networks, which is chosen once for each cluster.</summary>
@@ -61,6 +64,8 @@ internal sealed class SessionMessages
         public bool EncryptsNetworks { get; init; }
 
         public SavedLogPolicy? SavedLogs { get; init; }
+
+        public bool ExportsTelemetry { get; init; }
 
         /// <summary>0 for the usual one.</summary>
         public uint DataPathPort => dataPathPort;

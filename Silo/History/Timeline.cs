@@ -102,6 +102,8 @@ internal sealed partial class Timeline : IAsyncDisposable
         return await _file.RunAsync(sql => EventTable.After(sql, seen));
     }
 
+    public Task<TimelineChanges> EndAsync() => _file.RunAsync(EventTable.End);
+
     public Task<TimelineChanges> PositionInAsync(string manager) =>
         _file.RunAsync(sql => EventTable.PositionIn(sql, manager));
 

@@ -14,6 +14,7 @@ using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Silo.Encrypting;
 using SwarmOrleans.Silo.Exec;
 using SwarmOrleans.Silo.Explaining;
+using SwarmOrleans.Silo.Exporting;
 using SwarmOrleans.Silo.Features;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.History;
@@ -135,6 +136,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         services.AddReleases();
         services.AddExplanations();
         services.AddHistory();
+        services.AddExport();
         services.AddScheduling();
         services.AddLocalVolumes();
         services.AddClusterVolumes();

@@ -29,7 +29,7 @@ internal static class ManagerSpans
             return null;
         }
 
-        return span.SetTag("ServiceId", service.Id);
+        return span.SetTag("ServiceId", service.Id).SetTag("Service", service.Spec.Annotations.Name);
     }
 
     /// <summary>Begins a span below <paramref name="trace"/>; null when that is empty, or has had its share.</summary>

@@ -40,7 +40,7 @@ internal sealed class TaskSpans : IDisposable
 
         foreach (var part in spans._parts.Values)
         {
-            part.Span?.SetTag("NodeId", nodeId);
+            part.Span?.SetTag("NodeId", nodeId).SetTag("Node", store.Current.Find<Node>(nodeId)?.Description?.Hostname);
         }
 
         return spans;

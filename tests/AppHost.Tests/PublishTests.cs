@@ -76,6 +76,87 @@ public sealed class PublishTests : IDisposable
         Assert.Contains("contains parameter key", (await Assert.ThrowsAsync<DistributedApplicationException>(PublishAsync)).Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void EveryAnnotationOfAspire_IsTranslated_Local_OrWarnedOf()
+    {
+        var types = typeof(IResource).Assembly.GetTypes()
+            .Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(IResourceAnnotation)))
+            .ToList();
+        Assert.True(types.Count > 70);
+        Assert.Equal("", string.Join(' ', types.Where(type => !AnnotationTable.IsKnown(type)).Select(t => t.Name)));
+    }
+
+    [Fact]
+    public async Task ExplicitStarts_Readiness_AndWhatIsIgnored_AreNamed()
+    {
+        var db = _builder.AddContainer("db", "db").WithVolume("data", "/data").WithExplicitStart();
+        var reset = _builder.AddContainer("reset", "tool").WithExplicitStart().WithAnnotation(new OtherAnnotation());
+        _builder.AddContainer("seed", "tool").WithExplicitStart().WaitForCompletion(reset);
+        _builder.AddContainer("api", "api").WithHttpEndpoint(targetPort: 81).WithHttpHealthCheck("a_b c").WaitFor(db);
+
+        var (project, file) = await PublishAsync();
+
+        Assert.Equal("81/a_b%20c migrates", Label(file, "api", "ready"));
+        Assert.Equal("true", Label(file, "reset", "explicit-start"));
+        Assert.Equal("", Label(file, "db", "explicit-start"));
+        Assert.Matches("^db has an explicit.*;reset: OtherAnnotation is ignored$", string.Join(';', project.Warnings));
+    }
+
+    [Fact]
+    public async Task Postgres_GetsThePreset_AndAJobForTheDatabasesWithoutAMigration()
+    {
+        var server = _builder.AddPostgres("pg").WithDataVolume();
+        var migration = _builder.AddContainer("migration", "job").WithReference(server.AddDatabase("own"));
+        server.AddDatabase("odd").WithCreationScript("create database odd encoding utf8");
+        _builder.AddContainer("api", "api").WithReference(server.AddDatabase("db", "A b")).WaitForCompletion(migration);
+
+        var (project, file) = await PublishAsync();
+
+        Assert.Equal("postgres", Label(file, "pg", "backup-default"));
+        Assert.Equal(
+            ["pg", "odd", "create database odd encoding utf8", "A b", "create database \"A b\""],
+            file["services"]!["pg_databases"]!["entrypoint"]!.AsArray().Skip(4).Select(word => $"{word}"));
+        Assert.NotNull(file["services"]!["api"]!["depends_on"]!["pg_databases"]);
+        Assert.Empty(project.Warnings);
+    }
+
+    [Fact]
+    public async Task Callbacks_AndTypedOptions_ReachTheFile()
+    {
+        _swarm.ConfigureComposeFile(root => root["networks"]!["back"] = new JsonObject { ["internal"] = true });
+        _builder.AddContainer("web", "web").WithHttpEndpoint(targetPort: 80)
+            .WithSwarmRoute("a.test")
+            .WithSwarmRoute("a.test", route => route.Path = "admin")
+            .WithSwarmRouteOptions(route => route.Sticky = true)
+            .WithSwarmBackup(Hosting.SwarmBackupMode.Live, "@hourly")
+            .PublishAsSwarmService((_, service) => service["networks"] = new JsonArray("back"));
+
+        var (_, file) = await PublishAsync();
+
+        Assert.Equal("a.test:80,sticky a.test/admin:80,sticky", Label(file, "web", "route"));
+        Assert.Equal("live @hourly", $"{Label(file, "web", "backup")} {Label(file, "web", "backup-schedule")}");
+        Assert.Equal("true", $"{file["networks"]!["back"]!["internal"]}");
+    }
+
+    [Fact]
+    public async Task Dashboard_PublishesNoPort_AndLeavesOwnVariablesAlone()
+    {
+        _swarm.WithDashboard(dashboard => dashboard.Image = "dashboard:1").WithDomain("a.test");
+        _builder.AddContainer("api", "api").WithOtlpExporter().WithEnvironment("OTEL_SERVICE_NAME", "mine");
+        _builder.AddContainer("own", "api").WithOtlpExporter().WithEnvironment("OTEL_EXPORTER_OTLP_ENDPOINT", "x");
+
+        var (_, file) = await PublishAsync();
+
+        Assert.Equal("dashboard.a.test:18888", Label(file, "prod-dashboard", "route"));
+        Assert.Null(file["services"]!["prod-dashboard"]!["ports"]);
+        Assert.Equal("mine", $"{file["services"]!["api"]!["environment"]!["OTEL_SERVICE_NAME"]}");
+        Assert.Matches("OTLP_HEADERS=.*,OTEL_RESOURCE_ATTRIBUTES=", Label(file, "api", "secret-env"));
+        Assert.Equal("", Label(file, "own", "secret-env"));
+    }
+
+    private static string Label(JsonNode file, string service, string name) =>
+        $"{file["services"]![service]!["deploy"]?["labels"]?[$"swarmorleans.{name}"]}";
+
     private async Task<(ComposeProject Project, JsonNode File)> PublishAsync()
     {
         await using var application = _builder.Build();
@@ -86,4 +167,6 @@ public sealed class PublishTests : IDisposable
         Assert.Equal("", read.StandardError);
         return (project, JsonNode.Parse(read.StandardOutput)!);
     }
+
+    private sealed class OtherAnnotation : IResourceAnnotation;
 }

@@ -10,7 +10,9 @@ var migration = builder.AddContainer("migration", "tiny").WithArgs(builder.Confi
 builder.AddContainer("web", "tiny")
     .WithEnvironment("PASSWORD", password)
     .WithHttpEndpoint(port: 8095, targetPort: 80)
+    .WithHttpHealthCheck("/health")
     .WithExternalHttpEndpoints()
     .WaitForCompletion(migration);
+builder.AddContainer("reset", "tiny").WithArgs("echo", "has run").WithExplicitStart();
 
 await builder.Build().RunAsync();

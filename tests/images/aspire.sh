@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Deploys examples/guestbook with the aspire command, from copies outside the checkout that use the NuGet package (see client.sh). As root.
 # The .NET base image is made from this machine's runtime and served on loopback, and PostgreSQL is the stand-in of ../networks/real-stack.
+# With arguments, it runs only those parts, on a lab that KEEP=1 has left.
+# shellcheck disable=SC2317 # The last line calls the parts.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 export LAB=${LAB:-/tmp/swarm-aspire}
@@ -17,8 +19,8 @@ serve_base_image() {
   cp /bin/busybox "$image/bin/"
   cp -r "$dotnet_root"/{dotnet,host,shared} "$image/usr/share/dotnet/"
   ln -s /usr/share/dotnet/dotnet "$image/usr/bin/dotnet"
-  { ldd "$dotnet_root/dotnet" "$dotnet_root"/shared/Microsoft.NETCore.App/*/*.so /usr/lib/*/libssl.so.3 2> /dev/null || true; } |
-    awk '/\(0x/ && $(NF - 1) ~ /^\// { print $(NF - 1) }' | sort -u | xargs cp --parents -L -t "$image" /usr/lib/*/libssl.so.3
+  { ldd "$dotnet_root/dotnet" "$dotnet_root"/shared/Microsoft.NETCore.App/*/*.so /usr/lib/*/lib{ssl.so.3,icu{i18n,uc}.so.??} 2> /dev/null || true; } |
+    awk '/\(0x/ && $(NF - 1) ~ /^\// { print $(NF - 1) }' | sort -u | xargs cp --parents -L -t "$image" /usr/lib/*/lib{ssl.so.3,icu{i18n,uc}.so.??}
   printf 'version: 0.1\nstorage: {filesystem: {rootdirectory: %s}}\nhttp: {addr: "%s"}\n' "$lab/registry" $registry > "$lab/registry.yml"
   detach "$user" "$lab/registry.pid" "$lab/registry.log" docker-registry serve "$lab/registry.yml"
   tar -C "$image" -c . | engine "$user" import --change 'ENV PATH=/usr/bin:/bin' - $registry/runtime:10 > /dev/null
@@ -26,11 +28,12 @@ serve_base_image() {
 }
 
 # Each machine has its own copy and home, and so generates its own password. Only the restore needs a network.
-new_machine() {
+new_machine() { # NAME [TREE [PACKAGE-VERSION]]
   machine=$lab/$1
+  rm -rf "$machine"
   mkdir -p "$machine/home"
-  cp -r "$root/examples/guestbook" "$machine/"
-  sed -i "s/\"0.4.0\"/\"$version\"/" "$machine"/guestbook/Guestbook.AppHost/*.csproj
+  cp -r "${2:-$root}/examples/guestbook" "$machine/"
+  sed -i "s/\"0.[34].0\"/\"${3:-$version}\"/" "$machine"/guestbook/Guestbook.AppHost/*.csproj
   echo "<configuration><packageSources><add key=\"swarm\" value=\"$lab/packages\" /></packageSources></configuration>" > "$machine/guestbook/nuget.config"
   for project in Api Migration Web; do dotnet restore "$machine/guestbook/$project" -r linux-x64 -v q; done
   dotnet restore "$machine/guestbook/Guestbook.AppHost" -v q
@@ -42,36 +45,115 @@ aspire() {
     DOTNET_CONTAINER_INSECURE_REGISTRIES=$registry NO_COLOR=1 timeout 1500 "$lab/tools/aspire" "$@" --non-interactive 2>&1 | tee -a "$lab/aspire.log"
 }
 
-web() { on "$user" curl -sS --noproxy '*' -m 20 --cacert "$lab/root.pem" --resolve "web.guestbook.internal:443:$(address "$1")" https://web.guestbook.internal/ "${@:2}"; }
-finish() { rm -rf "$NUGET_PACKAGES"/swarmorleans.{contracts,hosting}/"$version"; [ "$1" = 0 ] || tail -n 40 "$lab/aspire.log"; leave_lab "$1"; }
+web() { on "$user" curl -sS --noproxy '*' -m 20 --cacert "$lab/root.pem" --resolve "$site:443:$(address "$1")" "https://$site/" "${@:2}"; }
+finish() { rm -rf "$NUGET_PACKAGES"/swarmorleans.{contracts,hosting,messages}/"$version"*; [ "$1" = 0 ] || tail -n 40 "$lab/aspire.log"; leave_lab "$1"; }
+
+tasks() { swarm compose -p guestbook-prod ps -q "$@" | sort; }
+password() { swarm exec guestbook-prod_postgres -- sh -c "echo \$POSTGRES_PASSWORD"; }
+status_of() { "$@" && echo 'status 0' || echo "status $?"; }
+
+pack() { # TREE VERSION
+  local library
+  for library in Core/Messages Core/Contracts Sdk/Hosting; do
+    [ ! -d "$1/$library" ] ||
+      dotnet pack "$1/$library" -c "$build" --no-build -v q -o "$lab/packages" -p:PackageVersion="$2"
+  done
+}
+
+upgrade() {
+  local old before database
+  old=$("$root/tests/build-release.sh" 8b273bb programs)/../..
+  RunAnalyzers=false dotnet build "$old/Sdk/Hosting" -c Release -v q > /dev/null
+  pack "$old" "$version-old"
+  new_machine old "$old" "$version-old"
+  is "the last release deploys" "$(status_of aspire deploy)" "*https://$site*status 0"
+  until_true 30 "the page answers" prints '<title>Guestbook' web 0
+  web 1 -d name=Ada
+  before=$(password) database=$(tasks postgres)
+
+  swarm grant adopt guestbook-prod
+  swarm grant add 'guestbook-*' --host '*.guestbook.internal' --host '*.staging.guestbook.internal'
+  swarm login create ci --stack 'guestbook-*' -d "$lab/ci" > /dev/null
+  ctl context create ci --use --login "$lab/ci" "$(address 0)" > /dev/null
+  new_machine unchanged "$old"
+  is "a deployer deploys it again" "$(status_of aspire deploy)" "*no recorded environment*password exists*status 0"
+  is "the data is kept" "$(web 2)" "*<li>Ada</li>*"
+  is "so are the password and the server" "$(password) $(tasks postgres)" "$before $database"
+  is "no file or spec has the password" "$({ cat "$machine"/guestbook/*/aspire-output/compose.yaml
+    swarm service ls --output json; } | grep -cF -- "$before" || true)" 0
+  is "staging cannot destroy it" "$(status_of aspire destroy --yes -e Staging)" "*Production, not to*status [1-9]*"
+}
+
+production() {
+  local before
+  new_machine team
+  is "production deploys" "$(status_of aspire deploy)" "*Would*https://dashboard.guestbook.internal*status 0"
+  before=$(tasks)
+  new_machine team
+  is "unchanged code deploys" "$(status_of aspire deploy)" "*status 0"
+  is "and restarts nothing" "$(tasks)" "$before"
+}
+
+release() {
+  local traffic dashboard=guestbook-prod_prod-dashboard
+  is "the export says what it reveals" \
+    "$(swarm cluster update default --telemetry $dashboard:18890 --telemetry-key $dashboard-key 2>&1)" "*all stacks*"
+  sed -i 's/<title>Guestbook/<title>Guests/; s/order by id/order by id desc/' "$machine"/guestbook/{Api,Web}/Program.cs
+  touch "$lab/calling"
+  while [ -e "$lab/calling" ] && kill -0 $$; do
+    web $((RANDOM % 3)) -o /dev/null -w '%{http_code}\n' || true
+    sleep 0.1
+  done > "$lab/calls" & traffic=$!
+  is "a release succeeds" "$(status_of aspire deploy; web 0)" "*status 0*<title>Guests<*"
+  is "its rollback too" "$(status_of ctl compose -p guestbook-prod rollback; web 0)" "*status 0*<title>Guestbook*"
+  rm "$lab/calling"
+  wait $traffic
+  is "none of $(wc -l < "$lab/calls") calls fails" "$(sort -u "$lab/calls")" 200
+}
+
+dashboard() {
+  npm install --prefix "$lab/browser" --loglevel error --no-audit --no-fund puppeteer-core@23 > /dev/null
+  swarm cp guestbook-prod_prod-dashboard:/run/secrets/prod-dashboard-token "$lab/token"
+  is "its log lacks the token" "$(swarm service logs guestbook-prod_prod-dashboard 2>&1 | grep -cf "$lab/token")" 0
+  is "OTLP needs its key" "$(swarm cluster update default --telemetry-key guestbook-prod_prod-dashboard-token 2>&1)" \
+    "*answers 40[13]*"
+  on "$user" env NODE_PATH="$lab/browser/node_modules" node "$root/tests/images/dashboard.js" \
+    dashboard.guestbook.internal "$(address 0)" "$(cat "$lab/token")" "$lab"
+}
+
+staging() {
+  local before site=web.staging.guestbook.internal
+  before=$(tasks)
+  is "staging deploys" "$(status_of aspire deploy --environment Staging)" "*https://$site*status 0"
+  is "production is unchanged" "$(tasks)" "$before"
+  is "its new server has the preset" "$(swarm service inspect guestbook-staging_postgres --output json)" \
+    '*"swarmorleans.backup": "postgres"*'
+  web 0 -d name=Before
+  echo 'only for this test' > "$lab/password"
+  swarm backup enable "$lab/target" --password-file "$lab/password" > /dev/null
+  swarm backup run
+  web 0 -d name=After
+  swarm backup restore guestbook-staging --yes
+  until_true 60 "the database is restored" prints '<ul><li>Before</li></ul>' web 1
+  aspire destroy --yes --environment Staging > /dev/null
+  is "destroy removes only staging" "$(swarm service ls | grep -c staging) $(tasks)" "0 $before"
+}
+
+migration() {
+  echo 'throw new InvalidOperationException("broken migration");' >> "$machine/guestbook/Migration/Program.cs"
+  is "a failed migration fails the command" "$(status_of aspire deploy)" "*broken migration*status [1-9]*"
+  is "the application still answers" "$(web 0)" "*<li>Ada</li>*"
+}
 
 use_client
 trap 'finish $?' EXIT
-import_images
+import_images 0 1 2
 [ -d "$lab/runtime" ] || serve_base_image
 [ -d "$lab/tools" ] || dotnet tool install Aspire.Cli --version 13.6.5 --tool-path "$lab/tools" > /dev/null
-for library in Core/Messages Core/Contracts Sdk/Hosting; do dotnet pack "$root/$library" -c "$build" --no-build -v q -o "$lab/packages" -p:PackageVersion="$version"; done
+pack "$root" "$version"
 swarm ingress enable > /dev/null
 swarm ingress ca > "$lab/root.pem"
-
-new_machine "first-$version"
-is "deploy prints the address" "$(aspire deploy)" "*https://web.guestbook.internal*"
-until_true 30 "the page answers" prints '<title>Guestbook' web 0
-web 1 -d name=Ada
-is "the replicas" "$(swarm service ls | grep -c 'guestbook-prod_api .* 2/2')" 1
-password=$(swarm exec guestbook-prod_postgres -- sh -c "echo \$POSTGRES_PASSWORD")
-is "the task has the password" "${#password}" 22
-is "neither the file nor a spec has it" "$({ cat "$machine"/guestbook/Guestbook.AppHost/aspire-output/compose.yaml; swarm service ls --output json; } | grep -cF -- "$password" || true)" 0
-database=$(swarm compose -p guestbook-prod ps -q postgres)
-
-new_machine "second-$version"
-sed -i 's/<title>Guestbook/<title>Guests/' "$machine/guestbook/Web/Program.cs"
-is "a fresh machine keeps the password" "$(aspire deploy)" "*guestbook-prod_postgres-password exists*https://web.guestbook.internal*"
-until_true 30 "the new version has the old data" prints '<title>Guests.*<li>Ada</li>' web 2
-is "the database has not restarted" "$(swarm compose -p guestbook-prod ps -q postgres)" "$database"
-
-echo 'throw new InvalidOperationException("broken migration");' >> "$machine/guestbook/Migration/Program.cs"
-is "a failed migration fails the command" "$(aspire deploy || echo "status $?")" "*broken migration*status [1-9]*"
-is "the application still answers" "$(web 0)" "*<li>Ada</li>*"
-aspire destroy --yes > /dev/null
-is "destroy removes the services" "$(swarm service ls -q)" ""
+site=web.guestbook.internal
+[ $# = 0 ] || new_machine team
+[ $# != 0 ] || set -- upgrade production release dashboard staging migration
+for part; do "$part"; done

@@ -16,11 +16,16 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
     private readonly Option<bool> _volumes = new("--volumes", "-v") { Description = "also delete the project's volumes and saved logs on all nodes; external volumes and the data of bind mounts are kept" };
     private readonly Option<bool> _orphans = new("--remove-orphans") { Description = "no effect, accepted for Compose compatibility: all services of the stack are removed" };
 
+    private readonly Option<string?> _environment = new("--environment")
+    {
+        Description = "fail if the stack belongs to another environment than this",
+    };
+
     public Command Create()
     {
         const string Description =
             "Remove the project, or the named services, in reverse dependency order; volumes are kept";
-        var command = new Command("down", Description) { _services, _volumes, _orphans, _timeout };
+        var command = new Command("down", Description) { _services, _volumes, _orphans, _timeout, _environment };
         command.SetAction(RunAsync);
         return command;
     }
@@ -49,6 +54,9 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
         }
 
         var project = await ReadAsync(result, named, cancellationToken);
+        var environment = result.GetValue(_environment)
+            ?? (project.Files is null ? "" : ProjectEnvironment.Of(project.Files));
+        await ProjectEnvironment.RequireAsync(globals, result, project.Name, environment, cancellationToken);
         var selected = named.Length == 0 ? project.Services.ToList() : [.. project.Select(named)];
         var volumes = await PrepareVolumesAsync(result, project, named, selected, cancellationToken);
         if (timeout is not null)

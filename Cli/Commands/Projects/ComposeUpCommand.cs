@@ -41,6 +41,11 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         Description = "do not start an unchanged service again if it has exited with 0",
     };
 
+    private readonly Option<bool> _replace = new("--replace-environment")
+    {
+        Description = "deploy even if the stack belongs to another environment than the files name",
+    };
+
     private readonly SecondsFlag _timeout = SecondsFlag.StopTimeout();
     private readonly NoteFlag _note = NoteFlag.Create();
     private readonly ImageFlags _images = new();
@@ -54,7 +59,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         var command = new Command("up", "Deploy or update the project, and wait until it has converged")
         {
             _services, _orphans, _recreate, _renew, _noDeps, _scale, _timeout, _ship, _relocate, _disposable,
-            _keepExited, _note,
+            _keepExited, _note, _replace,
         };
         _reseed.AddTo(command);
         _images.AddTo(command);
@@ -197,6 +202,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
     private void ApplyFlags(ParseResult result, DeployStackRequest request, List<string> named, string? lifecycleError)
     {
         request.Prune = result.GetValue(_orphans);
+        request.ReplacesEnvironment = result.GetValue(_replace);
         request.StopTimeout = _timeout.Read(result);
         if (lifecycleError is not null && request.StopTimeout is not null)
         {

@@ -74,6 +74,13 @@ internal sealed class ProjectDeployment(
         request.Beginning = beginning;
         request.PinnedNode = options.Mounts.PinnedNode;
         await options.AdjustAsync(request);
+        request.Environment = ProjectEnvironment.Of(project);
+        if (!request.ReplacesEnvironment)
+        {
+            await ProjectEnvironment.RequireAsync(
+                globals, result, project.Name, request.Environment, cancellationToken);
+        }
+
         if (options.Revivals is { } revivals)
         {
             await AddStartsAsync(request, revivals, cancellationToken);

@@ -28,7 +28,11 @@ internal sealed class ProjectLoader(IStackFiles files, Func<string, string?> val
 
     // Extension fields have served as anchors by now.
     private StackMap Prepare(StackMap document, StackDirectory home) => new LongSyntax(home, limits, warnings).Apply(
-        (StackMap)_variables.Apply(limits.Count(document) with { Entries = [.. document.Entries.Where(e => !e.Key.StartsWith("x-", StringComparison.Ordinal))] }));
+        (StackMap)_variables.Apply(
+            limits.Count(document) with { Entries = [.. document.Entries.Where(e => IsKept(e.Key))] }));
+
+    private static bool IsKept(string key) =>
+        key == Projects.ProjectNames.EnvironmentKey || !key.StartsWith("x-", StringComparison.Ordinal);
 
     private StackMap Include(StackValue value, StackDirectory home, string[] includers)
     {

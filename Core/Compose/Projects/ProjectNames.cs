@@ -7,6 +7,9 @@ namespace SwarmOrleans.Compose.Projects;
 /// <summary>The names that a project's services and networks have in the swarm.</summary>
 public static class ProjectNames
 {
+    /// <summary>The top-level key that names a project's environment.</summary>
+    public const string EnvironmentKey = "x-swarmorleans-environment";
+
     private const int MaxLength = 63;
     private const int MaxFileLength = 64;
     private const int HashLength = 6;

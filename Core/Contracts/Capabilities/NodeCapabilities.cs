@@ -141,6 +141,21 @@ public static class NodeCapabilities
     public static NodeCapability EdgeOptions { get; } =
         new("edge-options", "--console, --default-sni, --proxy-protocol-from and --rotate-local-ca");
 
+    /// <summary>Agents carry out a task's readiness check.</summary>
+    public static NodeCapability Readiness { get; } = new("readiness", "readiness checks")
+    {
+        IsUsedByService = spec => spec.Annotations?.Labels.ContainsKey(SettingLabelPrefix + "ready") == true,
+    };
+
+    /// <summary>Managers record a stack's environment, and know explicit starts and default backup modes.</summary>
+    public static NodeCapability Environments { get; } = new("environments", "environments and explicit starts")
+    {
+        IsUsedByService = spec => spec.Annotations?.Labels.ContainsKey(SettingLabelPrefix + "explicit-start") == true,
+    };
+
+    /// <summary>Nodes export their telemetry through managers.</summary>
+    public static NodeCapability TelemetryExport { get; } = new("telemetry-export", "--telemetry");
+
     /// <summary>Proxies keep an access log, agents serve it, and managers merge those.</summary>
     public static NodeCapability AccessLog { get; } = new("access-log", "the access log");
 
@@ -241,6 +256,9 @@ public static class NodeCapabilities
         RouteOptions,
         RouteAuthentication,
         EdgeOptions,
+        Readiness,
+        Environments,
+        TelemetryExport,
         AccessLog,
         PeerProbes,
         Conditions,

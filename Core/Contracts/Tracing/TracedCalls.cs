@@ -10,6 +10,11 @@ public static class TracedCalls
     public static string? NameOf(string method)
     {
         ArgumentNullException.ThrowIfNull(method);
+        if (method is "/swarmorleans.v1.Stacks/DeployStack" or "/swarmorleans.v1.ReleaseControl/RollBackStack")
+        {
+            return method.Split('/')[^1];
+        }
+
         if (!method.StartsWith(Control, StringComparison.Ordinal))
         {
             return null;

@@ -24,7 +24,8 @@ public static class OrderExpiry
             .OrderByDescending(row => row.Meta.Version.Index)
             .Skip(MaxUnused);
         var transaction = new StoreTransaction();
-        foreach (var row in idle.UnionBy(excess, row => row.Id).Take(MaxRemovals))
+        var expired = idle.UnionBy(excess, row => row.Id).Where(row => StackEnvironments.Of(view, row).Length == 0);
+        foreach (var row in expired.Take(MaxRemovals))
         {
             transaction.Remove(row);
         }

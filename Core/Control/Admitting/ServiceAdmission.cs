@@ -12,6 +12,7 @@ internal static class ServiceAdmission
         OrderRule.Apply,
 
         // These complete the change.
+        ExplicitStartRules.Apply,
         WorkingTaskRules.Protect,
         PauseRule.Apply,
         ReplacedNodeRules.MovePins,
@@ -32,6 +33,7 @@ internal static class ServiceAdmission
         // These protect what runs, and its data.
         MigrationRules.ProtectHeldUpdates,
         MigrationRules.AwaitRunning,
+        Restoring.RunHolds.RefuseNewJobs,
         WorkingTaskRules.RequireRestartable,
         WorkingTaskRules.WarnOfWait,
         FailedRevisionRule.Apply,
@@ -41,6 +43,8 @@ internal static class ServiceAdmission
         TwinRules.Warn,
         ProtectionWarnings.WarnOfRemovals,
         ProtectionWarnings.WarnOfBypasses,
+        StackEnvironments.Warn,
+        AppHostLabels.WarnOfOlderNodes,
     ];
 
     /// <exception cref="UseCaseException">A rule refuses it.</exception>

@@ -53,6 +53,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "ProjectDirectories", "LocateDirectory"),
         (Operation.Write, Ours + "SeededVolumes", "ListSeededFiles ReseedVolume"),
         (Operation.Write, Ours + "SwarmHistory", "DeleteSavedLogs"),
+        (Operation.Write, Ours + "TelemetryRelay", "TryTelemetry"),
 
         (Operation.Exec, Ours + "TaskExec", "Exec Run Copy PortForward"),
         (Operation.Exec, Ours + "LocalVolumeControl", "BackupLocalVolume RestoreLocalVolume"),
@@ -87,6 +88,7 @@ public static class RpcOperations
         (Operation.Administer, Ours + "NodeLogs", "ReadNodeLogs"),
         (Operation.Administer, Ours + "PathProbes", "ProbePath"),
         (Operation.Administer, Ours + "SwarmHistory", "ReportHistoryNote"),
+        (Operation.Administer, Ours + "TelemetryRelay", "ExportTelemetry"),
         (Operation.Administer, Ours + "Usages", "ReportUsage"),
     }.SelectMany(rule => rule.Methods.Split(' ').Select(method => KeyValuePair.Create($"{rule.Service}/{method}", rule.Operation))).ToFrozenDictionary();
 

@@ -48,6 +48,7 @@ public sealed class GrantCatalog(ISwarmStore store)
 
         var view = await store.ViewAsync(cancellationToken);
         var labelled = view.LabelledWith(stack).ToList() is { Count: > 0 } found ? found : throw UseCaseException.NotFound("stack", stack);
+        labelled.AddRange([.. GeneratedSecretsOf(view, stack, labelled.OfType<Service>())]);
         var declared = labelled.OfType<Service>().SelectMany(s => s.Spec.Task.Container?.Mounts ?? []).Where(m => IsPlainVolumeOf(stack, m)).Select(m => m.Source);
         List<string> volumes = [];
         await ChangeAsync(
@@ -102,6 +103,19 @@ public sealed class GrantCatalog(ISwarmStore store)
             },
             cancellationToken);
         return store.Current.EntryOf(stack);
+    }
+
+    // aspire deploy of 0.3.0 has created them without a label.
+    private static IEnumerable<Secret> GeneratedSecretsOf(StoreView view, string stack, IEnumerable<Service> services)
+    {
+        return services.Where(service => service.Spec.Task.Container?.SecretEnv.Count > 0)
+            .SelectMany(service => service.Spec.Task.Container.Secrets, (_, secret) => secret.SecretId)
+            .Distinct()
+            .Where(id => view.Services.ReferencingSecret(id).All(s => StackLabels.BelongsTo(stack, s.Spec.Annotations)))
+            .Select(view.Find<Secret>)
+            .OfType<Secret>()
+            .Where(secret => secret.Spec.Annotations.Labels.Count == 0)
+            .Where(secret => secret.Spec.Annotations.Name.StartsWith($"{stack}_", StringComparison.Ordinal));
     }
 
     private static bool IsPlainVolumeOf(string stack, Mount mount) => mount is { Type: Mount.Types.Type.Volume, VolumeOptions: { DriverConfig: null or { Name: "" or "local", Options.Count: 0 } } options }

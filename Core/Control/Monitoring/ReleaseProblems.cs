@@ -84,5 +84,5 @@ public static class ReleaseProblems
         entry.Outcome == Outcome.Succeeded && entry.Change != ReleasedService.Types.Change.None;
 
     private static bool IsLateOnData(SwarmTask task) =>
-        task.IsServing() && task.FailureCount() == 0 && SlowStarts.HasData(task.Spec);
+        task.IsServing() && task.FailureCount() == 0 && SlowStarts.HasData(task);
 }

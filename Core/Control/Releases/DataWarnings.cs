@@ -70,7 +70,7 @@ public static class DataWarnings
 
     private static bool ServesAfterFailure(StoreView view, string stack, SwarmTask task)
     {
-        if (!task.IsServing() || !SlowStarts.HasData(task.Spec))
+        if (!task.IsServing() || !SlowStarts.HasData(task))
         {
             return false;
         }

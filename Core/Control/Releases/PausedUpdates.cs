@@ -32,7 +32,7 @@ internal static class PausedUpdates
         }
 
         return task.IsServing()
-            ? SlowStarts.HasData(task.Spec)
+            ? SlowStarts.HasData(task)
             : SlowStarts.MayBeUpgrading(task) && SlowStarts.HasDefaultRollback(service);
     }
 }

@@ -44,4 +44,17 @@ public static class RunHolds
 
         return true;
     }
+
+    /// <summary>A restore holds only the services that existed when it began.</summary>
+    internal static void RefuseNewJobs(Proposal proposal, Admitted admitted)
+    {
+        foreach (var spec in proposal.Written.Where(service => service.Stored is null).Select(s => s.Next.Spec))
+        {
+            var wouldRun = spec is { ReplicatedJob: not null, Schedule: null, DependsOn.Count: > 0 };
+            if (wouldRun && ReasonFor(proposal.View, spec.Annotations) is { } reason)
+            {
+                throw UseCaseException.Precondition($"job {spec.Annotations.Name} cannot run now: {reason}");
+            }
+        }
+    }
 }

@@ -85,6 +85,7 @@ public static class ManagerCapabilities
         : capability == NodeCapabilities.BackupChecks && OffsiteBackups.BackupHealth.NeedsCapableManagers(view)
             ? "the swarm"
         : capability == NodeCapabilities.History && view.Cluster?.Spec?.LogRetention is not null ? "the swarm"
+        : capability == NodeCapabilities.TelemetryExport && view.Cluster?.Spec?.Telemetry is not null ? "the swarm"
         : capability == NodeCapabilities.LogLimit && view.Cluster?.Spec is { DisableLogLimit: true } ? "the swarm"
         : capability == NodeCapabilities.EncryptNetworks && view.Cluster?.Spec?.EncryptNetworks == true ? "the swarm"
         : capability == NodeCapabilities.EncryptTraffic && TrafficRules.IsInUse(view) ? "the swarm"

@@ -17,6 +17,7 @@ internal static class ServiceSettings
         DockerSocketMount.Label,
         Restoring.ManualSteps.Label,
         .. BackupNames.Labels,
+        .. AppHostLabels.Keys,
     ];
 
     /// <summary>Returns the spec to store. The arguments are not modified.</summary>
@@ -31,6 +32,7 @@ internal static class ServiceSettings
         if (spec is { Annotations: not null, Task: not null })
         {
             RefuseUnknownLabels(spec, stored);
+            AppHostLabels.ApplyDefaultBackup(spec, stored);
             spec.Update?.Defaults = null;
             spec.Rollback?.Defaults = null;
             ApplyLabels(spec, stored, keepSettings);
@@ -60,6 +62,7 @@ internal static class ServiceSettings
         Restoring.ManualSteps.Validate(spec);
         RestartSettings.Validate(spec);
         BackupLabels.Validate(spec);
+        AppHostLabels.Validate(spec);
         ProjectSpecs.Derive(spec, stored, isDeployer: UserCall.Deployer is not null);
         ManagerCapabilities.Require(view, stored, spec);
         return spec;

@@ -75,6 +75,12 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
             ManagerCapabilities.Require(store.Current, NodeCapabilities.History);
         }
 
+        if (spec.Telemetry is { } telemetry && !telemetry.Equals(next.Spec.Telemetry))
+        {
+            ManagerCapabilities.Require(store.Current, NodeCapabilities.TelemetryExport);
+            TelemetryTargets.Require(store.Current, telemetry);
+        }
+
         if (spec.DisableLogLimit && !next.Spec.DisableLogLimit)
         {
             ManagerCapabilities.Require(store.Current, NodeCapabilities.LogLimit);

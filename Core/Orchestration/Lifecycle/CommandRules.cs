@@ -11,7 +11,7 @@ public static class CommandRules
     {
         if (!service.IsJob())
         {
-            return true;
+            return action != Action.Start || service.IsStopped() || !ExplicitStarts.Applies(service.Spec);
         }
 
         // A job may have lost its schedule while it was stopped.
@@ -21,6 +21,11 @@ public static class CommandRules
     /// <summary>The error for a command that a service does not take.</summary>
     public static string RefusalOf(Service service)
     {
+        if (ExplicitStarts.Applies(service.Spec))
+        {
+            return ExplicitStarts.Describe(service.Spec);
+        }
+
         var name = service.Spec.Annotations.Name;
         var verbs = service.Spec.Schedule is null ? "stopped, started or restarted" : "restarted";
         return $"service {name} is a job, which cannot be {verbs}; \"swarmctl service update --force {name}\" runs it";

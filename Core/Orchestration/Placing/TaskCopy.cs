@@ -32,6 +32,7 @@ internal static class TaskCopy
             StopTimeout = task.StopTimeout,
             MayStartSlowly = task.MayStartSlowly,
             EarlierFailures = task.EarlierFailures,
+            Readiness = task.Readiness,
         };
         copy.Networks.AddRange(task.Networks);
         copy.AssignedGenericResources.AddRange(task.AssignedGenericResources);

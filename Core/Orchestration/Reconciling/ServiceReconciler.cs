@@ -75,6 +75,7 @@ public static class ServiceReconciler
         }
 
         RoutedPortsStep.Run(work);
+        ReadinessStep.Run(work);
         HistoryStep.Run(work);
         return work.Finish();
     }

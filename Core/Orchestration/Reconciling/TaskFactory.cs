@@ -22,5 +22,6 @@ internal static class TaskFactory
         LogDriver = service.Spec.Task.LogDriver ?? cluster?.Spec?.TaskDefaults?.LogDriver,
         JobIteration = service.IsJob() ? new ObjectVersion { Index = service.Iteration() } : null,
         RoutedPorts = { RoutedPortsStep.PortsOf(service.Spec) },
+        Readiness = ReadinessLabel.Of(service.Spec),
     };
 }

@@ -41,7 +41,9 @@ internal sealed class ReleasePeers(ServiceInput input)
     }
 
     private static bool ReportsReadiness(ServiceSpec spec) =>
-        spec.IsRouted() || spec.Task.Container?.Healthcheck?.Test is [not "NONE", ..];
+        spec.IsRouted()
+        || ReadinessLabel.Of(spec) is not null
+        || spec.Task.Container?.Healthcheck?.Test is [not "NONE", ..];
 
     // The maximum while it is restarting, and the minimum if it explains no failure.
     private DateTimeOffset ReadyAt(ReleasedService entry)

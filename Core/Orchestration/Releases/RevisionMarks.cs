@@ -51,7 +51,7 @@ internal static class RevisionMarks
     public static void FinishLateStart(Workspace work)
     {
         var task = work.Find(work.Service.Rollout?.FailedTaskId ?? "");
-        if (task?.IsServing() == true && SlowStarts.HasData(task.Spec) && !ExcusedExits.HasCrashed(work, task))
+        if (task?.IsServing() == true && SlowStarts.HasData(task) && !ExcusedExits.HasCrashed(work, task))
         {
             Finish(work);
         }

@@ -8,7 +8,7 @@ namespace SwarmOrleans.Orchestration;
 public static class SlowStarts
 {
     /// <summary>Its container runs, has not been ready since it started, and has a writable volume.</summary>
-    public static bool MayBeUpgrading(SwarmTask task) => IsStarting(task) && HasData(task.Spec);
+    public static bool MayBeUpgrading(SwarmTask task) => IsStarting(task) && HasData(task);
 
     /// <summary>The image lacks the program of its health check, so no wait makes it ready.</summary>
     public static bool HasBrokenCheck(SwarmTask task)
@@ -20,11 +20,13 @@ public static class SlowStarts
         return isFromShell || output.Contains("executable file not found in $PATH", StringComparison.Ordinal);
     }
 
-    /// <summary>Whether the managers have chosen the failure action that applies now.</summary>
+    /// <summary>Whether the present failure action is the managers' choice, or yields to a readiness check.</summary>
     internal static bool HasDefaultRollback(Service service)
     {
         var isRollback = service.UpdateStatus?.State is State.RollbackStarted or State.RollbackPaused;
-        return service.Spec.Update?.Defaults?.FailureAction == true && (!isRollback || service.Spec.Rollback is null);
+        var yields = service.Spec.Update?.Defaults?.FailureAction == true
+            || ReadinessLabel.Of(service.Spec) is not null;
+        return yields && (!isRollback || service.Spec.Rollback is null);
     }
 
     /// <summary>Whether a task that fails its health check gets until the progress deadline.</summary>
@@ -36,7 +38,7 @@ public static class SlowStarts
         }
 
         // The failure only pauses the update of such a task.
-        if (HasBrokenCheck(task) && HasData(task.Spec) && !task.IsCanary())
+        if (HasBrokenCheck(task) && HasData(task) && !task.IsCanary())
         {
             return false;
         }
@@ -56,7 +58,7 @@ public static class SlowStarts
     {
         var deadline = RolloutRules.ConfigOf(work.Service).ProgressDeadline.Or(TimeSpan.Zero);
         var isOverdue = deadline > TimeSpan.Zero && work.Now >= task.Meta?.CreatedAt?.ToDateTimeOffset() + deadline;
-        return IsTolerated(work, task) && (HasData(task.Spec) || !isOverdue);
+        return IsTolerated(work, task) && (HasData(task) || !isOverdue);
     }
 
     /// <summary>A new task that may be upgrading its data, and has not crashed; null for none.</summary>
@@ -74,10 +76,12 @@ public static class SlowStarts
             + $"or interrupt it with \"swarmctl {back}\", which may leave data that the earlier version cannot read";
     }
 
+    internal static bool HasData(SwarmTask task) => task.Readiness?.ReachesData == true || HasData(task.Spec);
+
     internal static bool HasData(TaskSpec? spec) => spec?.Container?.Mounts.Any(UpdateOrders.IsWritableVolume) == true;
 
     private static bool ReachesData(Workspace work, SwarmTask task) =>
-        HasData(task.Spec) || work.Peers.Dependencies.Exists(dependency => HasData(dependency.Spec.Task));
+        HasData(task) || work.Peers.Dependencies.Exists(dependency => HasData(dependency.Spec.Task));
 
     private static bool IsStarting(SwarmTask task)
     {

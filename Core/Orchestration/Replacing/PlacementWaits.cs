@@ -51,6 +51,7 @@ public static class PlacementWaits
             created.SpecVersion = former.SpecVersion;
             created.Endpoint = former.Endpoint;
             created.LogDriver = former.LogDriver;
+            created.Readiness = former.Readiness;
             created.RoutedPorts.Clear();
             created.RoutedPorts.AddRange(former.RoutedPorts);
         }

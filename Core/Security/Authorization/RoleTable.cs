@@ -52,6 +52,8 @@ public static class RoleTable
         ["swarmorleans.v1.Histories/"] = Callers.Manager,
         ["swarmorleans.v1.SwarmHistory/"] = Callers.Manager,
         ["swarmorleans.v1.SwarmHistory/ReportHistoryNote"] = Callers.Node,
+        ["swarmorleans.v1.TelemetryRelay/"] = Callers.Manager,
+        ["swarmorleans.v1.TelemetryRelay/ExportTelemetry"] = Callers.Node,
         ["swarmorleans.v1.Access/"] = Callers.Manager,
         ["swarmorleans.v1.ManagerGroup/"] = Callers.Manager,
 

@@ -93,6 +93,7 @@ internal static class ObjectCodec
         to.StopTimeout = from.StopTimeout;
         to.MayStartSlowly = from.MayStartSlowly;
         to.EarlierFailures = from.EarlierFailures;
+        to.Readiness = from.Readiness;
         Copy(from.Networks, to.Networks);
         Copy(from.AssignedGenericResources, to.AssignedGenericResources);
         Copy(from.Volumes, to.Volumes);

@@ -12,13 +12,16 @@ internal sealed class ComposeProject(string name)
 
     public string Name => name;
 
-    public JsonObject Services { get; } = [];
+    /// <summary>The whole file.</summary>
+    public JsonObject Root { get; } = new() { ["name"] = name };
 
-    public JsonObject Volumes { get; } = [];
+    public JsonObject Services => Root.Map("services");
 
-    public JsonObject Secrets { get; } = [];
+    public JsonObject Volumes => Root.Map("volumes");
 
-    public JsonObject Configs { get; } = [];
+    public JsonObject Secrets => Root.Map("secrets");
+
+    public JsonObject Configs => Root.Map("configs");
 
     /// <summary>The parameters that the file reads from variables.</summary>
     public SortedDictionary<string, ParameterResource> Variables { get; } = new(StringComparer.Ordinal);
@@ -28,9 +31,6 @@ internal sealed class ComposeProject(string name)
 
     /// <summary>The resources with an image to push, by the variable that takes its reference.</summary>
     public SortedDictionary<string, IResource> Images { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>The routes of each service.</summary>
-    public List<(string Service, string Host)> Routes { get; } = [];
 
     /// <summary>The URI scheme of each published target port.</summary>
     public Dictionary<(string Service, int Port), string> Schemes { get; } = [];
@@ -83,6 +83,22 @@ internal sealed class ComposeProject(string name)
         return key;
     }
 
+    /// <summary>Names the environment, and runs its callback.</summary>
+    public void Finish(SwarmEnvironmentResource environment)
+    {
+        Root["x-swarmorleans-environment"] = Escape(environment.AspireEnvironment);
+        foreach (var section in new[] { "networks", "volumes", "secrets", "configs" })
+        {
+            Root.Map(section);
+        }
+
+        environment.ConfigureFile?.Invoke(Root);
+        foreach (var (_, service) in Services)
+        {
+            (service as JsonObject)?.Prune();
+        }
+    }
+
     public override string ToString()
     {
         string[] header =
@@ -91,9 +107,10 @@ internal sealed class ComposeProject(string name)
             .. Variables.Count == 0 ? [] : (string[])[$"Required variables: {string.Join(", ", Variables.Keys)}"],
             .. Generated.Count == 0 ? [] : (string[])[$"aspire deploy creates these secrets if they are absent: {string.Join(", ", Generated.Keys)}"],
         ];
-        (string Key, JsonObject Entries)[] sections = [("services", Services), ("volumes", Volumes), ("secrets", Secrets), ("configs", Configs)];
-        return string.Concat(header.Select(line => $"# {line}\n")) + YamlWriter.Write("name", name)
-            + string.Concat(sections.Where(section => section.Entries.Count > 0).Select(section => "\n" + YamlWriter.Write(section.Key, section.Entries)));
+        var sections = Root.Where(section => section.Value is not JsonObject { Count: 0 })
+            .OrderBy(section => section.Value is JsonObject)
+            .Select(section => YamlWriter.Write(section.Key, section.Value));
+        return string.Concat(header.Select(line => $"# {line}\n")) + string.Join('\n', sections);
     }
 
     private static string VariableOf(string prefix, IResource resource) => $"{prefix}_{string.Concat(resource.Name.Select(c => char.IsAsciiLetterOrDigit(c) ? char.ToUpperInvariant(c) : '_'))}";
@@ -106,7 +123,7 @@ internal sealed class ComposeProject(string name)
     }
 
     // A generated value differs on every fresh machine, so its secret is not the stack's to replace or remove.
-    private string AddSecret(ParameterResource parameter)
+    public string AddSecret(ParameterResource parameter)
     {
         if (parameter.Default is not GenerateParameterDefault)
         {

@@ -29,8 +29,11 @@ internal sealed class ServiceWriter
             Set(service, "volumes", files.MountsOf(resource));
             Set(service, "configs", await files.ConfigsOfAsync(resource, execution.Services, cancellationToken));
             writer._project.Services[ServiceEndpoints.NameOf(resource)] = service;
+            writer.Complete(resource, service);
         }
 
+        new Postgres(writer._project, writer._resources, writer._order).AddJobs(model);
+        writer._project.Finish(environment);
         writer._project.Warnings.AddRange(model.Resources.OfType<ExecutableResource>().Where(r => !r.IsExcludedFromPublish()).Select(r => $"{r.Name} is an executable, and is not deployed"));
         return writer._project;
     }
@@ -43,7 +46,7 @@ internal sealed class ServiceWriter
         }
     }
 
-    private static JsonArray ListOf(IEnumerable<string> texts) => [.. texts.Select(text => JsonValue.Create(text))];
+    public static JsonArray ListOf(IEnumerable<string> texts) => [.. texts.Select(text => JsonValue.Create(text))];
 
     private async Task<JsonObject> WriteAsync(IResource resource, CancellationToken cancellationToken)
     {
@@ -64,9 +67,41 @@ internal sealed class ServiceWriter
         Set(deploy, "update_config", overlaps ? new JsonObject { ["order"] = "start-first", ["failure_action"] = "rollback" } : null);
         Set(deploy, "labels", labels);
         Set(service, "deploy", deploy);
-        _project.Warnings.AddRange(resource.HasAnnotationOfType<ContainerRuntimeArgsCallbackAnnotation>() ? [$"{resource.Name}: container runtime arguments are ignored"] : []);
-        _project.Warnings.AddRange(resource.HasAnnotationOfType<ProbeAnnotation>() ? [$"{resource.Name}: probes are ignored; use WithSwarmHealthCheck"] : []);
         return service;
+    }
+
+    private void Complete(IResource resource, JsonObject service)
+    {
+        var labels = service.Labels();
+        if (Readiness.EndpointsOf(resource) is { Count: > 0 } endpoints && !_order.IsJob(resource))
+        {
+            var suffix = _order.ReachesData(resource) ? " migrates" : "";
+            labels[ServiceMaps.ReadyLabel] = ComposeProject.Escape(string.Join(' ', endpoints) + suffix);
+        }
+
+        if (_order.IsManual(resource))
+        {
+            labels[ServiceMaps.ExplicitStartLabel] = "true";
+        }
+        else if (resource.HasAnnotationOfType<ExplicitStartupAnnotation>())
+        {
+            _project.Warnings.Add($"{resource.Name} has an explicit start, but another resource waits for it, "
+                + "so each deployment starts it");
+        }
+
+        if (Postgres.HasData(resource))
+        {
+            labels[ServiceMaps.DefaultBackupLabel] = "postgres";
+        }
+
+        service.Map("environment");
+        foreach (var annotation in resource.Annotations.OfType<ServiceAnnotation>())
+        {
+            annotation.Configure(resource, service);
+        }
+
+        _environment.Dashboard?.Connect(_project, resource, service);
+        _project.Warnings.AddRange(AnnotationTable.WarningsOf(resource).Concat(Readiness.WarningsOf(resource)));
     }
 
     private string ImageOf(IResource resource) => resource.RequiresImageBuild() ? _project.AddImage(resource)
@@ -125,11 +160,10 @@ internal sealed class ServiceWriter
     {
         var (name, all) = (ServiceEndpoints.NameOf(resource), resource.Annotations.OfType<EndpointAnnotation>().ToList());
         var http = all.Where(e => e.UriScheme == "http" || ServiceEndpoints.IsWithoutCertificate(resource, e)).OrderByDescending(e => e.IsExternal).FirstOrDefault();
-        var hosts = resource.Annotations.OfType<RouteAnnotation>().Select(route => route.Host).ToList();
-        hosts.AddRange(hosts.Count == 0 && http is { IsExternal: true } && _environment.Domain is { } domain ? [$"{name}.{domain}"] : []);
+        var hosts = resource.Annotations.OfType<RouteAnnotation>().ToList();
+        hosts.AddRange(hosts.Count == 0 && http is { IsExternal: true } && _environment.Domain is { } domain ? [new($"{name}.{domain}")] : []);
         var routed = hosts.Count == 0 ? 0 : ServiceEndpoints.PortOf(resource, http ?? throw new DistributedApplicationException($"{resource.Name} has a route, but no HTTP endpoint"));
-        _project.Routes.AddRange(hosts.Select(host => (name, host)));
-        Set(labels, "swarmorleans.route", hosts.Count > 0 ? string.Join(' ', hosts.Select(host => $"{host}:{routed}")) : null);
+        Set(labels, "swarmorleans.route", RouteWriter.LabelOf(_project, resource, hosts, routed));
         var published = all.Where(e => e.IsExternal).OrderBy(e => ServiceEndpoints.IsWithoutCertificate(resource, e))
             .Select(e => (Published: e.Port, Target: ServiceEndpoints.PortOf(resource, e), Suffix: e.Protocol == System.Net.Sockets.ProtocolType.Udp ? "/udp" : ""))
             .Where(port => port.Target != routed).DistinctBy(port => (port.Target, port.Suffix));

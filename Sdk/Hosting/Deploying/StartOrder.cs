@@ -7,12 +7,29 @@ internal sealed class StartOrder(List<IResource> resources, ComposeProject proje
 {
     /// <summary>Aspire's own health checks run in the app host, which is gone after a deployment.</summary>
     public static IReadOnlyList<string>? HealthCommandOf(IResource resource) => resource.TryGetLastAnnotation<HealthCommandAnnotation>(out var given) ? given.Command
-        : resource.GetType().Name == "PostgresServerResource" ? ["pg_isready", "-h", "127.0.0.1"]
+        : Postgres.IsServer(resource) ? ["pg_isready", "-h", "127.0.0.1"]
         : null;
 
     /// <summary>Whether another resource waits for it to exit.</summary>
     public bool IsJob(IResource resource) =>
         resources.SelectMany(r => r.Annotations.OfType<WaitAnnotation>()).Any(wait => wait.WaitType == WaitType.WaitForCompletion && ServiceOf(wait.Resource) == resource);
+
+    /// <summary>What it references or waits for.</summary>
+    public static IEnumerable<IResource> UsedBy(IResource resource) => resource.Annotations
+        .OfType<ResourceRelationshipAnnotation>()
+        .Where(relation => relation.Type is "Reference" or "WaitFor")
+        .Select(relation => relation.Resource);
+
+    /// <summary>It has an explicit start, and nothing that starts by itself waits for it.</summary>
+    public bool IsManual(IResource resource)
+    {
+        var automatic = resources.Where(other => !other.HasAnnotationOfType<ExplicitStartupAnnotation>());
+        return !Reached(automatic, r => r.Annotations.OfType<WaitAnnotation>().Select(wait => wait.Resource))
+            .Contains(resource);
+    }
+
+    public bool ReachesData(IResource resource) => Reached([resource], UsedBy)
+        .Exists(other => other.Annotations.OfType<ContainerMountAnnotation>().Any(mount => !mount.IsReadOnly));
 
     public JsonObject DependenciesOf(IResource resource)
     {
@@ -31,6 +48,17 @@ internal sealed class StartOrder(List<IResource> resources, ComposeProject proje
         return dependencies;
     }
 
+    private List<IResource> Reached(IEnumerable<IResource> first, Func<IResource, IEnumerable<IResource>> next)
+    {
+        var found = first.ToList();
+        for (var i = 0; i < found.Count; i++)
+        {
+            found.AddRange([.. next(found[i]).Select(other => ServiceOf(other) ?? other).Except(found)]);
+        }
+
+        return found;
+    }
+
     private string ConditionOf(IResource resource, IResource other, List<WaitAnnotation> waits)
     {
         if (waits.Find(wait => wait.WaitType == WaitType.WaitForCompletion) is { } completion)
@@ -39,12 +67,9 @@ internal sealed class StartOrder(List<IResource> resources, ComposeProject proje
         }
 
         var needsHealth = waits.Exists(wait => wait.WaitType == WaitType.WaitUntilHealthy);
-        if (needsHealth && HealthCommandOf(other) is null && other.HasAnnotationOfType<HealthCheckAnnotation>())
-        {
-            project.Warnings.Add($"{resource.Name} waits only until {other.Name} has started; give that a WithSwarmHealthCheck");
-        }
-
-        return needsHealth && HealthCommandOf(other) is not null ? "service_healthy" : "service_started";
+        var reportsHealth = HealthCommandOf(other) is not null
+            || (Readiness.EndpointsOf(other).Count > 0 && !IsJob(other));
+        return needsHealth && reportsHealth ? "service_healthy" : "service_started";
     }
 
     // A database is waited for through its server.

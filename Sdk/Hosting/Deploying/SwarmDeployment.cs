@@ -1,75 +1,173 @@
-using Google.Protobuf;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Hosting.Deploying;
 
-/// <summary>Pushes the images of a published project, creates its generated secrets, and deploys it.</summary>
+/// <summary>Plans a published project. Only then it pushes images, creates generated secrets, and deploys.</summary>
 internal sealed class SwarmDeployment(
     SwarmctlProcess swarmctl, ComposeProject project, string sourceDirectory, ILogger logger)
 {
-    private static readonly JsonParser Json = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
+    private const string ContentLabel = "aspire.image-content";
 
-    /// <summary>Returns each service's addresses, once all services have converged.</summary>
-    public async Task<List<(string Service, string Url)>> RunAsync(string file, CancellationToken cancellationToken)
+    // The release records the application's Git commit, wherever the file was published.
+    private readonly Dictionary<string, string> _variables = new() { ["SWARM_SOURCE_DIRECTORY"] = sourceDirectory };
+    private readonly List<(string Variable, string? Content)> _unpushed = [];
+    private List<string> _missingSecrets = [];
+
+    /// <summary>The base of the project's relative paths.</summary>
+    public required string Directory { get; init; }
+
+    public bool ReplacesEnvironment { get; init; }
+
+    /// <summary>Prints the plan, and changes nothing.</summary>
+    public async Task PlanAsync(CancellationToken cancellationToken)
     {
-        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
+        var services = await swarmctl.ListAsync<Service>("service");
+        var deployed = services.Where(s => !s.PendingDelete).ToDictionary(s => s.Spec.Annotations.Name, s => s.Spec);
+        await FitOlderManagersAsync(deployed);
         foreach (var (variable, resource) in project.Images)
         {
-            var image = resource.TryGetContainerImageName(out var built) ? built : ServiceEndpoints.NameOf(resource);
-            variables[variable] = (await swarmctl.RunAsync(["image", "push", image, "--as", project.RepositoryOf(resource)])).Trim();
+            var running = deployed.GetValueOrDefault($"{project.Name}_{ServiceEndpoints.NameOf(resource)}");
+            PlanImage(variable, await ImageContent.ReadAsync(LocalImageOf(resource), cancellationToken), running);
         }
 
         foreach (var (variable, parameter) in project.Variables)
         {
-            variables[variable] = await parameter.GetValueAsync(cancellationToken) ?? "";
+            _variables[variable] = await parameter.GetValueAsync(cancellationToken) ?? "";
         }
 
-        // The release records the application's Git commit, wherever the file was published.
-        variables["SWARM_SOURCE_DIRECTORY"] = sourceDirectory;
-        await CreateGeneratedAsync(cancellationToken);
-        var changes = await swarmctl.RunAsync(["compose", "-f", file, "-p", project.Name, "up", "--remove-orphans"], variables);
-        foreach (var line in changes.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        var secrets = await swarmctl.ListAsync<Secret>("secret");
+        _missingSecrets = [.. project.Generated.Keys.Except(secrets.Select(secret => secret.Spec.Annotations.Name))];
+        var declared = project.Secrets.DeepClone();
+        foreach (var name in _missingSecrets)
         {
-            logger.LogInformation("{Line}", line);
+            project.Secrets[name[(project.Name.Length + 1)..]] = new JsonObject { ["content"] = "generated" };
         }
 
-        return [.. project.Routes.Select(route => (route.Service, $"https://{route.Host}")), .. await PublishedAsync()];
+        await UpAsync("--dry-run");
+        project.Root["secrets"] = declared;
     }
 
-    private async Task CreateGeneratedAsync(CancellationToken cancellationToken)
+    /// <summary>Carries out the plan, and returns once all services have converged.</summary>
+    public async Task ApplyAsync(CancellationToken cancellationToken)
     {
-        var existing = project.Generated.Count == 0 ? [] : await ListAsync<Secret>("secret", "ls");
+        foreach (var (variable, content) in _unpushed)
+        {
+            var resource = project.Images[variable];
+            var pushed = await swarmctl.RunAsync(
+                ["image", "push", LocalImageOf(resource), "--as", project.RepositoryOf(resource), "--expire"]);
+            SetImage(variable, content, pushed.Trim());
+        }
+
         foreach (var (name, parameter) in project.Generated)
         {
-            if (existing.Exists(secret => secret.Spec.Annotations.Name == name))
+            if (!_missingSecrets.Contains(name))
             {
-                logger.LogInformation("Secret {Secret} exists, and is kept in place of this machine's value of {Parameter}", name, parameter.Name);
+                logger.LogInformation(
+                    "Secret {Secret} exists, and is kept in place of this machine's value of {Parameter}",
+                    name,
+                    parameter.Name);
                 continue;
             }
 
-            await swarmctl.RunAsync(["secret", "create", name], input: await parameter.GetValueAsync(cancellationToken) ?? "");
+            string[] create = ["secret", "create", name, "--label", $"swarmorleans.retained-for={project.Name}"];
+            await swarmctl.RunAsync(create, input: await parameter.GetValueAsync(cancellationToken) ?? "");
             logger.LogInformation("Created secret {Secret}", name);
         }
+
+        await UpAsync();
     }
 
-    // A published port is open on every node.
-    private async Task<IEnumerable<(string, string)>> PublishedAsync()
+    /// <summary>The routes of each service, and its published ports, which are open on every node.</summary>
+    public async IAsyncEnumerable<(string Service, string Url)> ReadUrlsAsync()
     {
-        var names = project.Services.Where(service => service.Value!["ports"] is not null).ToDictionary(service => $"{project.Name}_{service.Key}", service => service.Key);
-        if (names.Count == 0)
+        var nodes = await swarmctl.ListAsync<Node>("node");
+        var address = nodes.Select(n => n.ManagerStatus?.Addr).FirstOrDefault(text => text?.Length > 0) ?? "NODE:";
+        var names = project.Services.ToDictionary(service => $"{project.Name}_{service.Key}", service => service.Key);
+        foreach (var service in await swarmctl.ListAsync<Service>("service"))
         {
-            return [];
+            if (!names.TryGetValue(service.Spec.Annotations.Name, out var name))
+            {
+                continue;
+            }
+
+            foreach (var route in service.Spec.Routes)
+            {
+                yield return (name, $"{(route.PlainHttp ? "http" : "https")}://{route.Name}");
+            }
+
+            foreach (var port in service.Endpoint?.Ports ?? [])
+            {
+                var scheme = project.Schemes.GetValueOrDefault((name, (int)port.TargetPort), "tcp");
+                yield return (name, $"{scheme}://{address[..address.LastIndexOf(':')]}:{port.PublishedPort}");
+            }
+        }
+    }
+
+    private static string LocalImageOf(IResource resource) =>
+        resource.TryGetContainerImageName(out var built) ? built : ServiceEndpoints.NameOf(resource);
+
+    // With a part of the digest, in case another command has changed the image since.
+    private static string LabelOf(string? content, string image) =>
+        $"{content}@{string.Concat(image.Split(':')[^1].Take(12))}";
+
+    private void PlanImage(string variable, string? content, ServiceSpec? running)
+    {
+        var image = running?.Task.Container?.Image ?? "";
+        var recorded = running?.Annotations.Labels.GetValueOrDefault(ContentLabel);
+        if (content is null || recorded != LabelOf(content, image))
+        {
+            var repository = project.RepositoryOf(project.Images[variable]);
+            logger.LogInformation("Would push image {Image}; its digest is not known yet", repository);
+            _unpushed.Add((variable, content));
+            image = $"{repository}@sha256:{new string('0', 64)}";
         }
 
-        var node = (await ListAsync<Node>("node", "ls")).Select(n => n.ManagerStatus?.Addr).First(address => address is { Length: > 0 })!;
-        return from service in await ListAsync<Service>("service", "ls")
-               where names.ContainsKey(service.Spec.Annotations.Name)
-               from port in service.Endpoint?.Ports ?? []
-               let name = names[service.Spec.Annotations.Name]
-               select (name, $"{project.Schemes.GetValueOrDefault((name, (int)port.TargetPort), "tcp")}://{node[..node.LastIndexOf(':')]}:{port.PublishedPort}");
+        SetImage(variable, content, image);
     }
 
-    private async Task<List<T>> ListAsync<T>(params string[] arguments)
-        where T : IMessage, new() => [.. (await swarmctl.RunAsync([.. arguments, "--output", "json"])).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Json.Parse<T>)];
+    private void SetImage(string variable, string? content, string image)
+    {
+        _variables[variable] = image;
+        var service = project.Services[ServiceEndpoints.NameOf(project.Images[variable])];
+        service?.Labels()[ContentLabel] = LabelOf(content, image);
+    }
+
+    // They refuse the labels that they do not know.
+    private async Task FitOlderManagersAsync(Dictionary<string, ServiceSpec> deployed)
+    {
+        var managers = (await swarmctl.ListAsync<Node>("node")).Where(node => node.Role == NodeRole.Manager);
+        if (NodeCapabilities.Environments.UnsupportedError(managers) is not { } error)
+        {
+            return;
+        }
+
+        logger.LogWarning(
+            "{Error}. Until then there are no readiness checks or backup presets, and a resource with an explicit "
+            + "start keeps running if it is deployed",
+            error);
+        foreach (var (name, service) in project.Services)
+        {
+            var labels = service!.Labels();
+            labels.Remove(ServiceMaps.ReadyLabel);
+            labels.Remove(ServiceMaps.DefaultBackupLabel);
+            if (labels.Remove(ServiceMaps.ExplicitStartLabel))
+            {
+                var running = deployed.GetValueOrDefault($"{project.Name}_{name}");
+                service!.Map("deploy")["replicas"] = running?.Replicated?.Replicas ?? 0;
+            }
+        }
+    }
+
+    private Task<string> UpAsync(params string[] flags)
+    {
+        List<string> up = ["compose", "-f", "-", "--project-directory", Directory, "-p", project.Name, "up", .. flags];
+        if (ReplacesEnvironment)
+        {
+            up.Add("--replace-environment");
+        }
+
+        return swarmctl.RunAsync([.. up, "--remove-orphans"], _variables, project.ToString());
+    }
 }

@@ -1,4 +1,5 @@
 using Aspire.Hosting.Pipelines;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -9,6 +10,10 @@ namespace SwarmOrleans.Hosting.Deploying;
 internal sealed class SwarmPipeline(SwarmEnvironmentResource environment)
 {
     private (ComposeProject Project, string File)? _published;
+
+    // The aspire command passes on the arguments that it does not know.
+    private static bool IsDryRun =>
+        Environment.GetCommandLineArgs().Any(word => word.StartsWith("--dry-run", StringComparison.Ordinal));
 
     private string PublishStep => $"publish-{environment.Name}";
 
@@ -50,6 +55,9 @@ internal sealed class SwarmPipeline(SwarmEnvironmentResource environment)
         }
     }
 
+    private static bool ReplacesEnvironment(PipelineStepContext context) =>
+        context.Services.GetRequiredService<IConfiguration>().GetValue<bool>("Swarm:ReplaceEnvironment");
+
     // Aspire runs this step twice, and allows one target for each resource.
     private Task PrepareAsync(PipelineStepContext context)
     {
@@ -76,10 +84,26 @@ internal sealed class SwarmPipeline(SwarmEnvironmentResource environment)
     {
         var (project, file) = _published!.Value;
         var swarmctl = new SwarmctlProcess(environment, context.Logger, context.CancellationToken);
-        var deployment = new SwarmDeployment(swarmctl, project, environment.AppHostDirectory, context.Logger);
-        var urls = await deployment.RunAsync(file, context.CancellationToken);
+        var deployment = new SwarmDeployment(swarmctl, project, environment.AppHostDirectory, context.Logger)
+        {
+            Directory = Path.GetDirectoryName(file)!,
+            ReplacesEnvironment = ReplacesEnvironment(context),
+        };
+        await deployment.PlanAsync(context.CancellationToken);
+        if (IsDryRun)
+        {
+            context.Summary.Add("Dry run", $"stack {project.Name} is unchanged");
+            return;
+        }
+
+        await deployment.ApplyAsync(context.CancellationToken);
+        if (environment.Dashboard is { } dashboard)
+        {
+            context.Summary.Add("Dashboard token", dashboard.TokenCommand);
+        }
+
         context.Summary.Add("Stack", project.Name);
-        foreach (var (service, url) in urls)
+        await foreach (var (service, url) in deployment.ReadUrlsAsync())
         {
             context.Logger.LogInformation("{Service}: {Url}", service, url);
             context.Summary.Add(service, url);
@@ -89,12 +113,19 @@ internal sealed class SwarmPipeline(SwarmEnvironmentResource environment)
     private async Task DestroyAsync(PipelineStepContext context)
     {
         var stack = environment.RequireStackName();
+        if (IsDryRun)
+        {
+            throw new DistributedApplicationException($"destroy has no dry run; it would remove stack {stack}");
+        }
+
         if (!context.Services.GetRequiredService<IOptions<PipelineOptions>>().Value.SkipConfirmation)
         {
             throw new DistributedApplicationException($"this removes stack {stack} from the swarm; confirm it with --yes");
         }
 
-        await new SwarmctlProcess(environment, context.Logger, context.CancellationToken).RunAsync(["compose", "-p", stack, "down"]);
+        var expected = ReplacesEnvironment(context) ? "" : environment.AspireEnvironment;
+        var swarmctl = new SwarmctlProcess(environment, context.Logger, context.CancellationToken);
+        await swarmctl.RunAsync(["compose", "-p", stack, "down", "--environment", expected]);
         context.Summary.Add("Stack", $"{stack} was removed; its volumes, images and generated secrets are kept");
     }
 }

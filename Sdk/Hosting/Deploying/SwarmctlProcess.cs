@@ -1,5 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Text;
+using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Hosting.Programs;
 
@@ -9,6 +11,17 @@ namespace SwarmOrleans.Hosting.Deploying;
 internal sealed class SwarmctlProcess(SwarmEnvironmentResource environment, ILogger logger, CancellationToken cancellationToken)
 {
     private const int ErrorLines = 40;
+    private const int PlanHasChanges = 2;
+
+    private static readonly JsonParser Json = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
+
+    /// <summary>All services, secrets or nodes that the user may see.</summary>
+    public async Task<List<T>> ListAsync<T>(string kind)
+        where T : IMessage, new()
+    {
+        var lines = await RunAsync([kind, "ls", "--output", "json"]);
+        return [.. lines.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Json.Parse<T>)];
+    }
 
     /// <summary>Returns the standard output. Values travel in variables or on standard input, never in arguments.</summary>
     /// <exception cref="DistributedApplicationException">It has failed.</exception>
@@ -19,7 +32,7 @@ internal sealed class SwarmctlProcess(SwarmEnvironmentResource environment, ILog
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            StandardInputEncoding = new System.Text.UTF8Encoding(encoderShouldEmitUTF8Identifier: false),
+            StandardInputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false),
             Environment = { ["DOTNET_ROOT"] = SwarmPrograms.DotnetRoot },
         };
         variables?.ToList().ForEach(variable => start.Environment[variable.Key] = variable.Value);
@@ -31,7 +44,8 @@ internal sealed class SwarmctlProcess(SwarmEnvironmentResource environment, ILog
 
         using var process = Start(start);
         using var stop = cancellationToken.Register(() => process.Kill(entireProcessTree: true));
-        var (output, errors) = (process.StandardOutput.ReadToEndAsync(cancellationToken), new Queue<string>());
+        var output = ReadAsync(process.StandardOutput, isShown: arguments[0] == "compose");
+        var errors = new Queue<string>();
         await process.StandardInput.WriteAsync(input);
         process.StandardInput.Close();
         while (await process.StandardError.ReadLineAsync(cancellationToken) is { } line)
@@ -42,7 +56,29 @@ internal sealed class SwarmctlProcess(SwarmEnvironmentResource environment, ILog
         }
 
         await process.WaitForExitAsync(cancellationToken);
-        return process.ExitCode == 0 ? await output : throw new DistributedApplicationException($"swarmctl {string.Join(' ', arguments.Take(2))} has failed:\n{string.Join('\n', errors)}");
+        var text = await output;
+        if (process.ExitCode == 0 || (process.ExitCode == PlanHasChanges && arguments.Contains("--dry-run")))
+        {
+            return text;
+        }
+
+        throw new DistributedApplicationException(
+            $"swarmctl {string.Join(' ', arguments.Take(2))} has failed:\n{string.Join('\n', errors)}");
+    }
+
+    private async Task<string> ReadAsync(StreamReader output, bool isShown)
+    {
+        var text = new StringBuilder();
+        while (await output.ReadLineAsync(cancellationToken) is { } line)
+        {
+            text.Append(line).Append('\n');
+            if (isShown)
+            {
+                logger.LogInformation("{Line}", line);
+            }
+        }
+
+        return text.ToString();
     }
 
     private static Process Start(ProcessStartInfo start)

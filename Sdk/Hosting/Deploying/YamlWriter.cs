@@ -18,7 +18,8 @@ internal static partial class YamlWriter
     private static string Inline(JsonNode? value) => value switch
     {
         JsonObject map => $"{{{string.Join(", ", map.Select(entry => $"{Text(entry.Key)}: {Inline(entry.Value)}"))}}}",
-        _ when value?.GetValueKind() == JsonValueKind.String => Text(value.GetValue<string>()),
+        JsonArray list => $"[{string.Join(", ", list.Select(Inline))}]",
+        _ when value?.GetValueKind() == JsonValueKind.String => Text(value.ToString()),
         _ => value?.ToJsonString() ?? "null",
     };
 

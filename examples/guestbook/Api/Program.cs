@@ -1,6 +1,9 @@
 using Npgsql;
 
-var app = WebApplication.Create(args);
+var builder = WebApplication.CreateBuilder(args);
+builder.AddServiceDefaults();
+var app = builder.Build();
+app.MapHealthChecks("/health");
 await using var database = NpgsqlDataSource.Create(app.Configuration.GetConnectionString("guestbook")!);
 
 app.MapGet("/guests", async () =>

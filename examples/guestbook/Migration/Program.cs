@@ -1,6 +1,6 @@
 using Npgsql;
 
-// Aspire creates a database only in a local run.
+// A deployment leaves it to an awaited job to create its database.
 var settings = new NpgsqlConnectionStringBuilder(Environment.GetEnvironmentVariable("ConnectionStrings__guestbook"));
 await using var server = NpgsqlDataSource.Create(new NpgsqlConnectionStringBuilder(settings.ConnectionString) { Database = "postgres" });
 if (await server.CreateCommand("select 1 from pg_database where datname = 'guestbook'").ExecuteScalarAsync() is null)

@@ -1,6 +1,7 @@
 using System.Net;
 
 var builder = WebApplication.CreateBuilder(args);
+builder.AddServiceDefaults();
 builder.Services.AddServiceDiscovery();
 builder.Services.AddHttpClient("api", client => client.BaseAddress = new Uri("https+http://api")).AddServiceDiscovery();
 var app = builder.Build();

@@ -115,7 +115,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     {
         ("ServiceLifecycle", _) or ("ReleaseControl", "RollBackStack") => CallerRole.Operator,
         ("ReleaseControl" or "Problems", _) or ("Notifications", "ListChannels") => CallerRole.ReadOnly,
-        ("SwarmHistory", "DeleteSavedLogs") => CallerRole.Operator,
+        ("SwarmHistory", "DeleteSavedLogs") or (_, "TryTelemetry") => CallerRole.Operator,
         ("SwarmHistory", not "ReportHistoryNote") => CallerRole.ReadOnly,
         ("Assessments", _) => CallerRole.ReadOnly,
         ("TaskExec" or "SeededVolumes" or "TrafficControl", _) => CallerRole.Operator,

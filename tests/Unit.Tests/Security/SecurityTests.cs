@@ -218,7 +218,7 @@ public sealed class SecurityTests
         var open = AllMethods().Where(m => RoleTable.Of(m).HasFlag(Callers.Worker)).Select(m => m.Split('/')[1]).Distinct().Order();
         Assert.Equal(
             ["docker.swarmkit.v1.Dispatcher", "docker.swarmkit.v1.LogBroker", "docker.swarmkit.v1.ResourceAllocator", "swarmorleans.v1.Doctor", "swarmorleans.v1.ImageTransfers", "swarmorleans.v1.LocalVolumeControl", "swarmorleans.v1.PathProbes",
-                "swarmorleans.v1.SwarmHistory", "swarmorleans.v1.Usages"],
+                "swarmorleans.v1.SwarmHistory", "swarmorleans.v1.TelemetryRelay", "swarmorleans.v1.Usages"],
             open);
         Assert.EndsWith("/ReportUsage", AllMethods().Single(m => m.Contains(".Usages/", StringComparison.Ordinal) && RoleTable.Of(m).HasFlag(Callers.Worker)), StringComparison.Ordinal);
         var historyMethods = AllMethods().Where(m => m.Contains(".SwarmHistory/", StringComparison.Ordinal));

@@ -3,6 +3,7 @@ using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
 
 namespace SwarmOrleans.Cli.Commands.Projects;
@@ -34,6 +35,8 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
         Action action, IReadOnlyList<ServiceState> selected, WaitGoal goal, CancellationToken cancellationToken)
     {
         await _commander.RequireSupportAsync(cancellationToken);
+        var manual = selected.Select(state => state.Service.Spec).Where(ExplicitStarts.Applies);
+        StackReport.Warn(globals, manual.Select(ExplicitStarts.Describe));
         var held = selected.Where(state => KeepsPreviousSpec(action, state)).ToList();
         if (action == Action.Start)
         {

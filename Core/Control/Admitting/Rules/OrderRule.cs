@@ -25,6 +25,7 @@ internal static class OrderRule
 
         // Every later beginning is higher, because it has to write the row after this transaction.
         var next = Marked(proposal, stored, beginning > 0 ? beginning : proposal.View.Version + 1);
+        next = StackEnvironments.Record(proposal, next);
         if (!next.Equals(stored))
         {
             admitted.Transaction.Update(next);

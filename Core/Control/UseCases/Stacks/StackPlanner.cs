@@ -21,6 +21,8 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
     private readonly Dictionary<string, (string Id, string Name)> _configs = new(StringComparer.Ordinal);
     private readonly HashSet<string> _recreated = [.. request.RecreatedServices];
 
+    public DateTimeOffset Now { get; init; }
+
     /// <exception cref="UseCaseException">A spec is invalid, or a name is taken by what does not belong to the stack.</exception>
     public StackPlan Plan(StoreView view)
     {
@@ -29,6 +31,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             throw UseCaseException.Invalid("name: a stack name is required");
         }
 
+        StackEnvironments.RequireSame(view, request);
         foreach (var spec in request.Networks)
         {
             PlanNetwork(view, spec);
@@ -155,6 +158,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         if (stored is null)
         {
             StackObjects.Check("service", spec.Annotations, () => spec = ServiceSettings.Resolve(view, spec, stored: null, keepSettings: true));
+            ExplicitStartRules.Complete(view, spec, stored: null, Now);
             ProjectSpecs.Complete(view, spec, stored: null, renewsVolumes: false);
             MigrationMarks.Apply(view, spec, stored: null, request);
             var firstOrder = SafeDefaults.Apply(spec, stored: null, UnsetSettingsOf(view, name));
@@ -173,6 +177,11 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             ImagePins.Apply(view, spec, stored: null);
             Keep(stored.Spec, spec);
             DeployerSpecs.KeepConfined(stored, spec.Task);
+            if (request.Intent != ChangeIntent.Scale)
+            {
+                ExplicitStartRules.Complete(view, spec, stored, Now);
+            }
+
 
             var hasNeverCompleted = stored.SkippedRun is { IsDue: true } && SkippedRuns.CountsAsCompleted(stored);
             if (request.OneOffService is null && (hasNeverCompleted || UndoneMigrations.IsDue(view, stored)))

@@ -46,7 +46,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
     {
         for (var attempt = 1; ; view = store.Current)
         {
-            var plan = Planner?.Invoke(view) ?? new StackPlanner(ids, request).Plan(view);
+            var plan = Planner?.Invoke(view) ?? new StackPlanner(ids, request) { Now = time.GetUtcNow() }.Plan(view);
             foreach (var change in plan.Changes.Where(c => c.Action != StackChange.Types.Action.Keep))
             {
                 _changes.TryAdd(change.Id, change);

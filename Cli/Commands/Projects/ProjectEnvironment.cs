@@ -1,0 +1,38 @@
+using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Projects.Lifecycle;
+using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Compose.Projects;
+using SwarmOrleans.Compose.Yaml;
+using SwarmOrleans.Contracts;
+using StacksRpc = SwarmOrleans.Contracts.Stacks;
+
+namespace SwarmOrleans.Cli.Commands.Projects;
+
+/// <summary>Has the managers compare an environment with the stack's, before anything is pushed or removed.</summary>
+internal static class ProjectEnvironment
+{
+    public static string Of(Project project) => project.Model[ProjectNames.EnvironmentKey] switch
+    {
+        null => "",
+        var value => value.AsText() ?? throw new CommandException($"{ProjectNames.EnvironmentKey}: must be a name"),
+    };
+
+    public static async Task RequireAsync(
+        GlobalOptions globals, ParseResult result, string stack, string name, CancellationToken cancellationToken)
+    {
+        if (name.Length == 0)
+        {
+            return;
+        }
+
+        var commander = new ServiceCommander(globals, result);
+        if (await commander.FindErrorAsync(NodeCapabilities.Environments, cancellationToken) is { } error)
+        {
+            StackReport.Warn(globals, [$"{error}; until then any environment can replace stack {stack}"]);
+        }
+
+        var request = new DeployStackRequest { Name = stack, Environment = name, DryRun = true };
+        var client = new StacksRpc.StacksClient(globals.Connect(result));
+        await client.DeployStackAsync(request, cancellationToken: cancellationToken);
+    }
+}

@@ -1,0 +1,49 @@
+using CsCheck;
+using Microsoft.Extensions.Time.Testing;
+using SwarmOrleans.Agent.Readiness;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+
+namespace SwarmOrleans.Tests.Unit.Releases;
+
+public sealed class FirstReadinessTests
+{
+    [Theory]
+    [InlineData(80, 200, false, "", "")]
+    [InlineData(81, 503, false, "", "")]
+    [InlineData(80, 307, false, "", "answers 307")]
+    [InlineData(80, 404, false, "", "answers 404")]
+    [InlineData(80, 503, false, "answers 503", "")]
+    [InlineData(90, 200, false, "80 and 81 is closed", "")]
+    [InlineData(90, 200, true, "", "without its readiness check")]
+    public async Task AfterAMinute(uint open, int code, bool isOptional, string obstacle, string warning)
+    {
+        var time = new FakeTimeProvider();
+        var check = new ReadinessCheck(ReadinessLabel.Parse("80/health 81")) { IsOptional = isOptional };
+        var readiness = new FirstReadiness(new Scanner(open), () => check, () => new(), () => { }, time)
+        {
+            Get = (_, _, _, _) => Task.FromResult<int?>(code),
+        };
+
+        await readiness.CheckAsync(TestContext.Current.CancellationToken);
+        time.Advance(TimeSpan.FromMinutes(1));
+        await readiness.CheckAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(obstacle.Length == 0 && !isOptional, readiness.HasPassed);
+        Assert.Matches(obstacle.Length == 0 ? "^$" : obstacle, readiness.Obstacle?.Describe() ?? "");
+        Assert.Matches(warning.Length == 0 ? "^$" : warning, readiness.Warning ?? "");
+    }
+
+    [Fact]
+    public void AnyLabel_IsRefused_OrLeadsOnlyToTheTask() =>
+        Gen.String[Gen.Char["8800/ @:%\\\né"], 0, 9].Seeded().Sample(
+            text => (ReadinessLabel.Parse(text)?.Endpoints ?? []).All(
+                endpoint => new Uri($"http://localhost:{endpoint.Port}{endpoint.Path}").IsLoopback),
+            iter: 5000);
+
+    private sealed class Scanner(uint open) : IPortScanner
+    {
+        public Task<PortScan?> ScanAsync(IReadOnlyCollection<uint> ports, CancellationToken cancellationToken) =>
+            Task.FromResult<PortScan?>(new PortScan(7) { OpenPorts = [open] });
+    }
+}
