@@ -89,7 +89,7 @@ public static partial class SwarmEnvironmentExtensions
         options.Host = options.Host is null ? null : RequireHost(options.Host, nameof(configure));
         if (builder.ApplicationBuilder.ExecutionContext.IsPublishMode)
         {
-            builder.Resource.Dashboard = new Dashboard(builder, options);
+            builder.Resource.Dashboard = new SwarmDashboard(builder, options);
         }
 
         return builder;

@@ -34,7 +34,7 @@ public sealed class SwarmEnvironmentResource : Resource, IComputeEnvironmentReso
 
     internal Action<JsonObject>? ConfigureFile { get; set; }
 
-    internal Dashboard? Dashboard { get; set; }
+    internal SwarmDashboard? Dashboard { get; set; }
 
     /// <inheritdoc />
     public ReferenceExpression GetHostAddressExpression(EndpointReference endpointReference)

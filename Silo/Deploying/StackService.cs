@@ -50,7 +50,8 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
         var dangers = deployed.Warnings;
         if (Protection is not null && !request.DryRun)
         {
-            warnings.AddRange(await Protection.ConfirmAsync([.. changes.Select(c => c.Id)], context.CancellationToken));
+            var ids = changes.Select(change => change.Id).ToList();
+            warnings.AddRange(await Protection.ConfirmAsync(ids, context.CancellationToken, deployed.Release?.Id));
         }
 
         return new DeployStackResponse

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Orchestration;
@@ -31,9 +32,11 @@ public sealed class ProtectionCheck
     /// <summary>Unchanged services count too, so that a repeated command cannot succeed too early.</summary>
     /// <param name="ids">Of the objects that a request has written or kept.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="releaseId">The release that fails with the command.</param>
     /// <returns>A warning that names the proxies that cannot be asked.</returns>
     /// <exception cref="UseCaseException">A proxy serves routes without the protection.</exception>
-    internal async Task<string[]> ConfirmAsync(IReadOnlyList<string> ids, CancellationToken cancellationToken)
+    internal async Task<string[]> ConfirmAsync(
+        IReadOnlyList<string> ids, CancellationToken cancellationToken, string? releaseId = null)
     {
         var view = _store.Current;
         var services = ProtectedAmong(view, ids);
@@ -62,7 +65,8 @@ public sealed class ProtectionCheck
         {
             var error = $"the change is stored, but the ingress proxy on {List(names[ProtectionState.Lacking])} has "
                 + $"not applied the protection of {subject}, and may serve its routes openly; make sure that swarmd "
-                + "runs there and reaches a manager, then repeat the command";
+                + "runs there and reaches a manager, which applies it";
+            await FailAsync(releaseId, error, cancellationToken);
             throw UseCaseException.Precondition(string.Join("; ", warnings.Prepend(error)));
         }
 
@@ -77,6 +81,21 @@ public sealed class ProtectionCheck
         var sorted = names.Order(StringComparer.Ordinal).ToList();
         var more = sorted.Count > MaxNames ? $" and {sorted.Count - MaxNames} more" : "";
         return string.Join(", ", sorted.Take(MaxNames)) + more;
+    }
+
+    // Its judge sees only tasks, and may have let it succeed meanwhile.
+    private async Task FailAsync(string? releaseId, string reason, CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; attempt < 3 && _store.Current.Find<Release>(releaseId ?? "") is { } stored; attempt++)
+        {
+            var failed = new Release(stored) { Outcome = Release.Types.Outcome.Failed, Reason = reason };
+            failed.EndedAt = _time.GetUtcNow().ToTimestamp();
+            if (stored.Outcome is not (Release.Types.Outcome.Running or Release.Types.Outcome.Succeeded)
+                || (await _store.CommitAsync(new StoreTransaction().Update(failed), cancellationToken)).IsCommitted)
+            {
+                return;
+            }
+        }
     }
 
     private async Task<ProtectionState> WaitAsync(

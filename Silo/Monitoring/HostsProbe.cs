@@ -49,7 +49,9 @@ internal sealed class HostsProbe(ISwarmStore store, IHostLookup lookup) : IProbl
             return [];
         }
 
-        var hosts = RouteQueries.All(view).Select(route => route.Host).Where(IsResolvable).ToHashSet();
+        // Such a route is only for the proxies' forward-auth.
+        var visited = RouteQueries.All(view).Where(route => route is not { PlainHttp: true, Allow: ["127.0.0.1"] });
+        var hosts = visited.Select(route => route.Host).Where(IsResolvable).ToHashSet();
         foreach (var host in _faulty.Keys.Where(host => !hosts.Contains(host)).ToList())
         {
             _faulty.Remove(host);

@@ -53,7 +53,7 @@ public sealed class ReleaseService(
         if (protection is not null && !request.DryRun)
         {
             var ids = result.Changes.Select(change => change.Id).ToList();
-            response.Warnings.AddRange(await protection.ConfirmAsync(ids, cancellationToken));
+            response.Warnings.AddRange(await protection.ConfirmAsync(ids, cancellationToken, result.Release?.Id));
         }
 
         if (rollback.Target.Outcome != Release.Types.Outcome.Succeeded)

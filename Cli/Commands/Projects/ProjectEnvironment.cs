@@ -1,5 +1,4 @@
 using System.CommandLine;
-using SwarmOrleans.Cli.Commands.Projects.Lifecycle;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Compose.Yaml;

@@ -28,6 +28,7 @@ internal static class ServiceAdmission
         SpecRules.RequireReferences,
         AuthenticationRules.RequirePasswords,
         AuthenticationRules.PinAuthRoutes,
+        AuthenticationRules.GuardAuthRoutes,
         RedirectLoops.RequireExit,
 
         // These protect what runs, and its data.

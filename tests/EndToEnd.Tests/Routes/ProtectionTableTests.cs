@@ -144,7 +144,8 @@ public sealed class ProtectionTableTests : LabTest
         await Hosts[1].Swarmd.Process.KillAsync();
         Assert.Contains("proxy on h1 has not applied", await Hosts[0].ShellFailsAsync(Update(isProtected: true)));
         await Hosts[1].PowerOffAsync();
-        Assert.Contains("proxy on h1 is unreachable", await Hosts[0].ShellAsync(Update(isProtected: true) + " 2>&1"));
+        var output = await Hosts[0].ShellAsync("swarmctl service update app -d --force 2>&1");
+        Assert.Contains("proxy on h1 is unreachable", output);
     }
 
     private Task UntilAsync(State state) => Wait.UntilAsync(

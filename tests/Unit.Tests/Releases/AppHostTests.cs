@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Store;
 using static SwarmOrleans.Tests.Unit.Releases.ReleaseWorld;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;

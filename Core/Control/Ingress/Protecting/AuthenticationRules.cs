@@ -1,5 +1,6 @@
 using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
@@ -56,6 +57,44 @@ internal static class AuthenticationRules
         }
     }
 
+    /// <summary>Warns if another service loses the route that answers its <c>forward-auth</c>.</summary>
+    /// <exception cref="UseCaseException">A deployment would do that to a service of its own.</exception>
+    public static void GuardAuthRoutes(Proposal proposal, Admitted admitted)
+    {
+        var hosts = proposal.Changed.SelectMany(s => s.Stored?.Spec.Routes ?? []).Select(r => r.Host).ToHashSet();
+        if (hosts.Count == 0)
+        {
+            return;
+        }
+
+        var before = proposal.View.All<Service>().SelectMany(service => service.Spec.Routes);
+        var after = proposal.After.SelectMany(service => service.Spec.Routes);
+        foreach (var service in proposal.After)
+        {
+            foreach (var route in service.Spec.Routes.Where(route => route.ForwardAuth.Length > 0))
+            {
+                var address = AuthAddress.Of(route.ForwardAuth);
+                var pinned = service.AuthPaths.GetValueOrDefault(route.ForwardAuth);
+                var isLost = hosts.Contains(address.Host)
+                    && address.IsServedBy(RouteProtection.Match(before, address.Host, address.Path), pinned)
+                    && !address.IsServedBy(RouteProtection.Match(after, address.Host, address.Path), pinned);
+                if (!isLost)
+                {
+                    continue;
+                }
+
+                var isOwn = StackLabels.BelongsTo(proposal.Stack, service.Spec.Annotations);
+                if (isOwn && proposal.Intent == ChangeIntent.Deploy)
+                {
+                    throw UseCaseException.Invalid(
+                        $"route {route.Name} would refuse all requests: {Missing(address, pinned)}");
+                }
+
+                admitted.Warnings.Add($"route {route.Name} refuses all requests: {Missing(address, pinned)}");
+            }
+        }
+    }
+
     /// <summary>Why the route refuses every request; null if its authentication can work.</summary>
     public static string? ProblemOf(StoreView view, Service service, ServiceRoute route)
     {
@@ -72,7 +111,14 @@ internal static class AuthenticationRules
         var address = AuthAddress.Of(route.ForwardAuth);
         var pinned = service.AuthPaths.GetValueOrDefault(route.ForwardAuth);
         var target = RouteProtection.Match(RoutesNear(view, address), address.Host, address.Path);
-        return address.IsServedBy(target, pinned) ? null : Missing(address, pinned);
+        if (!address.IsServedBy(target, pinned))
+        {
+            return Missing(address, pinned);
+        }
+
+        var idle = view.Services.HoldingKey(StoreKeys.Route(target!.Name))
+            .FirstOrDefault(login => login.IsStopped() || login.Spec.Replicated is { Replicas: 0 });
+        return idle is null ? null : $"forward-auth: service {idle.Spec.Annotations.Name} is stopped";
     }
 
     /// <summary>The open route by which <c>strip-prefix</c> leads to all paths of this one; null if none.</summary>

@@ -54,6 +54,19 @@ public sealed class ProtectedReleaseTests
     }
 
     [Fact]
+    public async Task Deployment_CannotTakeTheLoginRouteAway()
+    {
+        var web = ReleaseWorld.Routed("good");
+        var login = ReleaseWorld.Spec("login", "good");
+        web.Annotations.Labels[RouteProtection.RouteLabel] += ",forward-auth=login.internal";
+        login.Annotations.Labels[RouteProtection.RouteLabel] = "login.internal:80";
+        await _world.DeployAsync(web, login);
+
+        var error = await Assert.ThrowsAsync<UseCaseException>(() => _world.StartAsync(web));
+        Assert.Contains("shop.internal would refuse all requests", error.Message);
+    }
+
+    [Fact]
     public async Task Canary_HasItAtOnce_AndItsRollbackKeepsIt()
     {
         await _world.DeployAsync(ReleaseWorld.Routed("good:1"));

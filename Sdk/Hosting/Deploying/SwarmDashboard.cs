@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace SwarmOrleans.Hosting.Deploying;
 
 /// <summary>Adds the Aspire dashboard to the model, and points the other services at it.</summary>
-internal sealed class Dashboard
+internal sealed class SwarmDashboard
 {
     private const int WebPort = 18888;
     private const int GrpcPort = 18889;
@@ -16,7 +16,7 @@ internal sealed class Dashboard
     private readonly ParameterResource _key;
     private readonly ParameterResource _token;
 
-    public Dashboard(IResourceBuilder<SwarmEnvironmentResource> environment, SwarmDashboardOptions options)
+    public SwarmDashboard(IResourceBuilder<SwarmEnvironmentResource> environment, SwarmDashboardOptions options)
     {
         var application = environment.ApplicationBuilder;
         var generated = new GenerateParameterDefault { MinLength = 32, Special = false };
