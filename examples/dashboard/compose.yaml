@@ -13,8 +13,8 @@ services:
       ASPIRE_DASHBOARD_OTLP_HTTP_ENDPOINT_URL: http://+:18890
       DASHBOARD__FRONTEND__AUTHMODE: BrowserToken
       DASHBOARD__OTLP__AUTHMODE: ApiKey
-      # It would log its login URL, with the token.
-      LOGGING__CONSOLE__LOGLEVEL__DEFAULT: Warning
+      ASPIRE_DASHBOARD_API_DISABLED: "true"
+      ASPIRE_DASHBOARD_SUPPRESS_BROWSER_TOKEN_IN_OUTPUT: "true"
     deploy:
       labels:
         swarmorleans.route: ${DASHBOARD_HOST:-dashboard.internal}:18888

@@ -121,9 +121,22 @@ dashboard() {
     dashboard.guestbook.internal "$(address 0)" "$(cat "$lab/token")" "$lab"
 }
 
+example() {
+  local name
+  for name in token key; do printf 'the-%s-of-this-test' $name | swarm secret create dashboard_$name > /dev/null; done
+  DASHBOARD_IMAGE=swarm.localhost/guestbook-prod/prod-dashboard \
+    swarm compose -f "$root/examples/dashboard/compose.yaml" up > /dev/null
+  swarm cluster update default --telemetry dashboard_web:18890 --telemetry-key dashboard_key
+  is "the example logs no token" "$(swarm service logs dashboard_web 2>&1 | grep -c the-token)" 0
+  swarm compose -p dashboard down > /dev/null
+  until_true 120 "an absent collector is reported" prints 'telemetry was dropped: .*not found' swarm events
+}
+
 staging() {
   local before site=web.staging.guestbook.internal
   before=$(tasks)
+  is "a dry run plans" "$(status_of aspire deploy --dry-run -e Staging)" "*Would create*guestbook-staging*status 0"
+  is "and stores nothing" "$({ swarm image ls; swarm secret ls; swarm service ls; } | grep -c staging)" 0
   is "staging deploys" "$(status_of aspire deploy --environment Staging)" "*https://$site*status 0"
   is "production is unchanged" "$(tasks)" "$before"
   is "its new server has the preset" "$(swarm service inspect guestbook-staging_postgres --output json)" \
@@ -155,5 +168,5 @@ swarm ingress enable > /dev/null
 swarm ingress ca > "$lab/root.pem"
 site=web.guestbook.internal
 [ $# = 0 ] || new_machine team
-[ $# != 0 ] || set -- upgrade production release dashboard staging migration
+[ $# != 0 ] || set -- upgrade production release dashboard example staging migration
 for part; do "$part"; done

@@ -11,10 +11,12 @@ async function shows(page, ...texts) {
 
 async function openTrace(page, resource, texts) {
   await page.goto(`https://${host}/traces${resource}`);
+  // The list renders again once it has scrolled to its end.
+  await new Promise(resolve => setTimeout(resolve, 5000));
   const findRow = all => [...document.querySelectorAll('tr')]
     .findLast(row => all.every(text => row.innerText.includes(text)));
   const row = await page.waitForFunction(findRow, {}, texts);
-  await row.evaluate(element => element.querySelector('td').click());
+  await (await row.$('td:nth-child(2)')).click();
   await page.waitForFunction(() => location.pathname.includes('/detail/'));
 }
 
@@ -23,7 +25,7 @@ async function visit(page) {
   assert.match(page.url(), /login/);
   await page.goto(`https://${host}/login?t=${token}`);
 
-  await openTrace(page, '', ['web', 'api', 'postgres']);
+  await openTrace(page, '', ['web', 'api']);
   await shows(page, 'GET /guests', 'postgres');
   await page.screenshot({ path: `${pictures}/aspire-request.png` });
 

@@ -54,8 +54,7 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
         }
 
         var project = await ReadAsync(result, named, cancellationToken);
-        var environment = result.GetValue(_environment)
-            ?? (project.Files is null ? "" : ProjectEnvironment.Of(project.Files));
+        var environment = result.GetValue(_environment) ?? project.Files?.Stack.Environment ?? "";
         await ProjectEnvironment.RequireAsync(globals, result, project.Name, environment, cancellationToken);
         var selected = named.Length == 0 ? project.Services.ToList() : [.. project.Select(named)];
         var volumes = await PrepareVolumesAsync(result, project, named, selected, cancellationToken);

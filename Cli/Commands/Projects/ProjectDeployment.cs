@@ -74,7 +74,7 @@ internal sealed class ProjectDeployment(
         request.Beginning = beginning;
         request.PinnedNode = options.Mounts.PinnedNode;
         await options.AdjustAsync(request);
-        request.Environment = ProjectEnvironment.Of(project);
+        request.Environment = project.Stack.Environment;
         if (!request.ReplacesEnvironment)
         {
             await ProjectEnvironment.RequireAsync(

@@ -1,7 +1,5 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Stacks;
-using SwarmOrleans.Compose.Projects;
-using SwarmOrleans.Compose.Yaml;
 using SwarmOrleans.Contracts;
 using StacksRpc = SwarmOrleans.Contracts.Stacks;
 
@@ -10,12 +8,6 @@ namespace SwarmOrleans.Cli.Commands.Projects;
 /// <summary>Has the managers compare an environment with the stack's, before anything is pushed or removed.</summary>
 internal static class ProjectEnvironment
 {
-    public static string Of(Project project) => project.Model[ProjectNames.EnvironmentKey] switch
-    {
-        null => "",
-        var value => value.AsText() ?? throw new CommandException($"{ProjectNames.EnvironmentKey}: must be a name"),
-    };
-
     public static async Task RequireAsync(
         GlobalOptions globals, ParseResult result, string stack, string name, CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Projects;
 using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Compose.Stacks;
 
@@ -34,6 +35,7 @@ internal static class StackDeployCommand
                 : 0;
             StackReport.Warn(globals, await ExternalVolumes.FindMissingAsync(globals.Connect(result), stack, cancellationToken));
             var request = await deployment.RequestAsync(result, result.GetValue(name)!, stack, cancellationToken);
+            await ProjectEnvironment.RequireAsync(globals, result, request.Name, stack.Environment, cancellationToken);
             request.Beginning = beginning;
             request.Prune = result.GetValue(prune);
             note.GitCommit = await NoteFlag.CommitOfAsync(source.Contents[0].File, cancellationToken);

@@ -69,6 +69,7 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
             Secrets = { stack.Secrets.Select(s => s.Spec).OfType<SecretSpec>() },
             Configs = { stack.Configs.Select(c => c.Spec).OfType<ConfigSpec>() },
             Services = { stack.Services },
+            Environment = stack.Environment,
             DryRun = result.GetValue(_dryRun),
             ResolveImage = Enum.Parse<DeployStackRequest.Types.ResolveImage>(resolve, ignoreCase: true),
             StoreImages = result.GetValue(_storeImages),

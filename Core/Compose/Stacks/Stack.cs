@@ -25,6 +25,9 @@ public sealed record Stack(
 
     /// <summary>The names of the volumes that are declared as external.</summary>
     public IReadOnlyList<string> ExternalVolumes { get; init; } = [];
+
+    /// <summary>Such as Production; empty if the files name none.</summary>
+    public string Environment { get; init; } = "";
 }
 
 /// <summary>A network, secret or config of a stack.</summary>

@@ -44,6 +44,7 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
         _home = home;
         CheckVersion(file);
         file.Text("name");
+        var environment = file.Text(Projects.ProjectNames.EnvironmentKey) ?? "";
         file.Ignore("", "models");
         file.Refuse("include", "merge files by repeating -c, or use \"swarmctl compose up\"");
         var declared = new DeclaredObjects(stack, file);
@@ -65,6 +66,7 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
             file.Warnings.Notes)
         {
             ExternalVolumes = [.. declared.ExternalVolumes],
+            Environment = environment,
             Locations = file.Named("services").Select(s => (Kind: "service", Name: StackNames.Service(stack, s.Name, file.IsProject), s.Value.Location))
                 .Concat(declared.UsedNetworks.Select(n => (Kind: "network", n.Name, n.Location)))
                 .Concat(declared.Secrets.Select(s => (Kind: "secret", s.Name, s.Location)))

@@ -26,7 +26,7 @@ internal static class StackEnvironments
             throw UseCaseException.Precondition(
                 $"stack {request.Name} and its volumes belong to environment {recorded}, not to {request.Environment}. "
                 + "Name a second stack, with WithStackName in an app host or -p for swarmctl compose. To take this "
-                + "one all the same, set Swarm__ReplaceEnvironment=true for aspire, or pass --replace-environment");
+                + "one all the same, set Swarm__ReplaceEnvironment=true for aspire, or run up --replace-environment");
         }
     }
 

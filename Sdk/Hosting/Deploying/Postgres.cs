@@ -84,6 +84,9 @@ internal sealed class Postgres(ComposeProject project, List<IResource> resources
         string[] command = ["sh", "-ec", Script.ReplaceLineEndings("\n"), "sh", host];
         job["entrypoint"] = ServiceWriter.ListOf(
             command.Concat(databases.SelectMany(ArgumentsOf)).Select(ComposeProject.Escape));
+
+        // A server with other volumes may be empty, so the job has to run again.
+        job.Map("environment")["SERVER_VOLUMES"] = model["volumes"]?.ToJsonString() ?? "";
         job["restart"] = "on-failure:3";
         job.Map("depends_on").Map(host)["condition"] = "service_healthy";
         job.Map("deploy")["mode"] = "replicated-job";

@@ -93,6 +93,10 @@ internal sealed class ServiceWriter
         {
             labels[ServiceMaps.DefaultBackupLabel] = "postgres";
         }
+        else if (Postgres.IsServer(resource))
+        {
+            _project.Warnings.Add($"{resource.Name} has no data volume, so it can lose its data; call WithDataVolume");
+        }
 
         service.Map("environment");
         foreach (var annotation in resource.Annotations.OfType<ServiceAnnotation>())

@@ -109,9 +109,8 @@ internal sealed class SwarmDashboard
             variables["DASHBOARD__FRONTEND__BROWSERTOKEN"] = _token;
             variables["DASHBOARD__OTLP__AUTHMODE"] = "ApiKey";
             variables["DASHBOARD__OTLP__PRIMARYAPIKEY"] = _key;
-
-            // It would log its login URL, with the token.
-            variables["LOGGING__CONSOLE__LOGLEVEL__DEFAULT"] = "Warning";
+            variables["ASPIRE_DASHBOARD_API_DISABLED"] = "true";
+            variables["ASPIRE_DASHBOARD_SUPPRESS_BROWSER_TOKEN_IN_OUTPUT"] = "true";
         });
     }
 

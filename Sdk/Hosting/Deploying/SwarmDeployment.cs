@@ -18,6 +18,8 @@ internal sealed class SwarmDeployment(
     /// <summary>The base of the project's relative paths.</summary>
     public required string Directory { get; init; }
 
+    public required ParameterValues Parameters { get; init; }
+
     public bool ReplacesEnvironment { get; init; }
 
     /// <summary>Prints the plan, and changes nothing.</summary>
@@ -34,7 +36,7 @@ internal sealed class SwarmDeployment(
 
         foreach (var (variable, parameter) in project.Variables)
         {
-            _variables[variable] = await parameter.GetValueAsync(cancellationToken) ?? "";
+            _variables[variable] = await Parameters.ReadAsync(parameter, cancellationToken);
         }
 
         var secrets = await swarmctl.ListAsync<Secret>("secret");
@@ -45,7 +47,7 @@ internal sealed class SwarmDeployment(
             project.Secrets[name[(project.Name.Length + 1)..]] = new JsonObject { ["content"] = "generated" };
         }
 
-        await UpAsync("--dry-run");
+        WarnOfNewPasswords(await UpAsync("--dry-run"));
         project.Root["secrets"] = declared;
     }
 
@@ -72,7 +74,7 @@ internal sealed class SwarmDeployment(
             }
 
             string[] create = ["secret", "create", name, "--label", $"swarmorleans.retained-for={project.Name}"];
-            await swarmctl.RunAsync(create, input: await parameter.GetValueAsync(cancellationToken) ?? "");
+            await swarmctl.RunAsync(create, input: await Parameters.ReadAsync(parameter, cancellationToken));
             logger.LogInformation("Created secret {Secret}", name);
         }
 
@@ -132,6 +134,21 @@ internal sealed class SwarmDeployment(
         _variables[variable] = image;
         var service = project.Services[ServiceEndpoints.NameOf(project.Images[variable])];
         service?.Labels()[ContentLabel] = LabelOf(content, image);
+    }
+
+    // New content of a secret gets its name with a suffix.
+    private void WarnOfNewPasswords(string plan)
+    {
+        foreach (var (name, service) in project.Services.Where(service => service.Value?["volumes"] is not null))
+        {
+            var entries = $"{service!.Labels()[ServiceMaps.SecretEnvLabel]}".Split(',').Select(text => text.Split('='));
+            if (entries.FirstOrDefault(entry => entry[0] == "POSTGRES_PASSWORD") is [_, var key]
+                && plan.Contains($"create secret {project.Name}_{key}-", StringComparison.Ordinal))
+            {
+                logger.LogWarning(
+                    "{Name} gets another password, but its data keeps the old one until you run ALTER ROLE", name);
+            }
+        }
     }
 
     // They refuse the labels that they do not know.

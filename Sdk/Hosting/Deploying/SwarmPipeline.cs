@@ -83,10 +83,17 @@ internal sealed class SwarmPipeline(SwarmEnvironmentResource environment)
     private async Task DeployAsync(PipelineStepContext context)
     {
         var (project, file) = _published!.Value;
+        var configuration = (IConfigurationRoot)context.Services.GetRequiredService<IConfiguration>();
+        if (IsDryRun && configuration["dry-run"] is not (null or "true"))
+        {
+            throw new DistributedApplicationException("--dry-run: takes no value, and must be the last argument");
+        }
+
         var swarmctl = new SwarmctlProcess(environment, context.Logger, context.CancellationToken);
         var deployment = new SwarmDeployment(swarmctl, project, environment.AppHostDirectory, context.Logger)
         {
             Directory = Path.GetDirectoryName(file)!,
+            Parameters = new ParameterValues(configuration, context.Logger),
             ReplacesEnvironment = ReplacesEnvironment(context),
         };
         await deployment.PlanAsync(context.CancellationToken);

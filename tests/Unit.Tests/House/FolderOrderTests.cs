@@ -9,7 +9,8 @@ public sealed partial class FolderOrderTests
     [
         "Tracing", "Admission", "Serving", "Loops", "Rpc", "Features", "Restoring", "ClusterBackups", "History",
         "Reconciling", "Membership", "Group", "Stats", "Grains", "Keys", "Certificates", "Networking", "ClusterVolumes",
-        "Autoscaling", "CanaryRollouts", "Dispatching", "TaskLogs", "Streams", "Exec", "LocalVolumes", "Ingress", "Images",
+        "Autoscaling", "CanaryRollouts", "Dispatching", "TaskLogs", "Streams", "Exec", "Exporting",
+        "LocalVolumes", "Ingress", "Images",
         "OffsiteBackups", "Managers", "Scheduling", "Planning", "Explaining", "Deploying", "Monitoring", "Notifying", "Diagnosing",
         "Auditing", "Users", "ControlApi", "Lifecycle", "Releasing", "Encrypting", "Hosting",
     ];

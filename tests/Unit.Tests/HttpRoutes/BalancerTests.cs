@@ -29,12 +29,14 @@ public sealed class BalancerTests : WireWorld
             var source = new IPEndPoint(new IPAddress(address), port);
             var isIPv4 = address.Length == 4;
             var line = $"PROXY TCP{(isIPv4 ? 4 : 6)} {source.Address} {source.Address} {port} 80\r\n";
-            byte[] body = [.. address, .. new byte[address.Length], (byte)(port >> 8), (byte)port, 0, 80, .. extensions];
+            byte[] body =
+                [.. address, .. new byte[address.Length], (byte)(port >> 8), (byte)port, 0, 80, .. extensions];
             byte[] binary = [.. Bytes(Binary), 0x21, (byte)(isIPv4 ? 0x11 : 0x21), 0, (byte)body.Length, .. body];
             foreach (var header in new[] { Bytes(line), binary })
             {
                 Assert.Equal(new ProxyHeader(header.Length, source), ProxyHeader.Parse([.. header, .. extensions]));
-                Assert.All(Enumerable.Range(0, header.Length), n => Assert.Null(ProxyHeader.Parse(header.AsSpan(0, n))));
+                Assert.All(
+                    Enumerable.Range(0, header.Length), n => Assert.Null(ProxyHeader.Parse(header.AsSpan(0, n))));
             }
         });
     }
@@ -88,7 +90,8 @@ public sealed class BalancerTests : WireWorld
         Configure(new ProxySettings { DefaultSni = fallback, AcmeThumbprint = "print" });
         using var client = new TcpClient();
         await client.ConnectAsync(IPAddress.Loopback, HttpsPort, Stop);
-        await using var tls = new SslStream(client.GetStream(), false, (_, c, _, _) => c!.Issuer.Contains(issuer ?? ""));
+        await using var tls =
+            new SslStream(client.GetStream(), false, (_, c, _, _) => c!.Issuer.Contains(issuer ?? ""));
         if (issuer is null)
         {
             await Assert.ThrowsAnyAsync<IOException>(() => tls.AuthenticateAsClientAsync(name));

@@ -58,7 +58,8 @@ public sealed class EdgeRemedyTests : RemedyTest
     public async Task ConsoleCertificate_ThatIsManaged_EndsWithItsOrder()
     {
         await CtlAsync("ingress enable -d --console c.internal");
-        var row = new HostCertificate { Id = "c.internal", IsForConsole = true, NotAfter = Now.AddDays(9).ToTimestamp() };
+        var row =
+            new HostCertificate { Id = "c.internal", IsForConsole = true, NotAfter = Now.AddDays(9).ToTimestamp() };
 
         await RemedyAsync("wait for the order", () => Create(row));
     }

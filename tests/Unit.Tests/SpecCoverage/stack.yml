@@ -75,7 +75,7 @@ services:
         - swarmorleans.update-canary-duration=1m
         - swarmorleans.update-canary-min-requests=9
   gpu: {image: nginx, deploy: {labels: [swarmorleans.gpus=all]}}
-  routed: {image: nginx, ports: [{target: 80, mode: host}], deploy: {labels: ["swarmorleans.route=shop.test/api:80,sticky,strip-prefix,plain-http,compress,allow=192.0.2.1 www.shop.test,redirect=shop.test"]}}
+  routed: {image: nginx, ports: [{target: 80, mode: host}], deploy: {labels: ["swarmorleans.route=shop.test/api:80,sticky,strip-prefix,plain-http,compress,allow=192.0.2.1 www.shop.test,redirect=shop.test a.shop.test:80,basic-auth=users b.shop.test:80,forward-auth=shop.test/api,auth-header=X-User"]}}
   backup:
     image: nginx
     deploy:
@@ -97,6 +97,7 @@ services:
 volumes:
   data: {driver: local, driver_opts: {a: b}}
 secrets:
+  users: {file: users.txt}
   key: {file: payload.json}
 configs:
   settings: {file: payload.json}

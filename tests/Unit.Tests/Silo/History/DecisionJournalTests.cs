@@ -44,10 +44,12 @@ public sealed class DecisionJournalTests : IAsyncDisposable
     public async Task TaskWithoutANode_IsToldWithTheFilter()
     {
         await _world.CreateAsync(NodeOf("n1", "alpha"));
-        var web = await _world.CreateServiceAsync("web", s => s.Task.Placement = new Placement { Constraints = { "node.labels.gpu == yes" } });
+        var web =
+            await _world.CreateServiceAsync("web", s => s.Task.Placement = new Placement { Constraints = { "node.labels.gpu == yes" } });
         await ReconcileAsync(web);
         await PlaceAsync();
-        Assert.Equal("1 a task is pending: no suitable node (scheduling constraints not satisfied on 1 node)", (await ToldAsync())[^1]);
+        Assert.Equal(
+            "1 a task is pending: no suitable node (scheduling constraints not satisfied on 1 node)", (await ToldAsync())[^1]);
     }
 
     [Fact]
@@ -71,7 +73,8 @@ public sealed class DecisionJournalTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _world.DisposeAsync();
 
     private Task<ReconcileResult> ReconcileAsync(Service service) =>
-        new ServiceRunner(_world.Store, new RandomIdSource(new Random(_world.Store.Current.Version.GetHashCode())), _world.Time, Recorded.History.Journal).ReconcileAsync(service.Id, ControlWorld.Stop);
+        new ServiceRunner(
+            _world.Store, new RandomIdSource(new Random(_world.Store.Current.Version.GetHashCode())), _world.Time, Recorded.History.Journal).ReconcileAsync(service.Id, ControlWorld.Stop);
 
     private Task PlaceAsync()
     {
