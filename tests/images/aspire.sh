@@ -146,7 +146,7 @@ staging() {
   swarm backup enable "$lab/target" --password-file "$lab/password" > /dev/null
   swarm backup run
   web 0 -d name=After
-  swarm backup restore guestbook-staging --yes
+  swarm backup restore guestbook-staging --force
   until_true 60 "the database is restored" prints '<ul><li>Before</li></ul>' web 1
   aspire destroy --yes --environment Staging > /dev/null
   is "destroy removes only staging" "$(swarm service ls | grep -c staging) $(tasks)" "0 $before"

@@ -114,7 +114,7 @@ public sealed class AvoidedTaskTests : ProxyWorld
         var request = new HttpRequestMessage(new HttpMethod(method), Url);
         request.Content = body.Length > 0 ? new StringContent(body) : null;
         var response = Client.SendAsync(request, Stop);
-        await _arrived.Task;
+        Assert.Same(_arrived.Task, await Task.WhenAny(_arrived.Task, response));
         await StartBackendAsync("other", context =>
         {
             _received.Enqueue("other");
