@@ -10,12 +10,19 @@ namespace SwarmOrleans.Agent.Docker;
 internal sealed class DockerLogs(DockerClient client, Func<CancellationToken, Task<string>> resolve)
 {
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(20);
 
     /// <exception cref="TaskException">There is no container, or its log driver cannot be read.</exception>
     public async IAsyncEnumerable<LogMessage> ReadAsync(LogSubscriptionOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var (description, isNew) = await FindAsync(options.Follow, cancellationToken);
         using var output = await OpenAsync(description.ID, options, isNew, cancellationToken);
+        if (options is { Follow: false, Tail: < 0 })
+        {
+            // The engine flushes each line, and would wake this process for every one.
+            await Task.Delay(BatchDelay, cancellationToken);
+        }
+
         var stdout = new EngineLines(LogStream.Stdout);
         var stderr = new EngineLines(LogStream.Stderr);
         var details = LogDetails.Of(description);

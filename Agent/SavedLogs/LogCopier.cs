@@ -31,7 +31,7 @@ internal sealed class LogCopier(SwarmTask task, ITaskController controller, LogA
 
     public async Task CopyAsync(CancellationToken cancellationToken)
     {
-        var expected = (2 * _copied) + SpareLines;
+        var expected = _copied + (_copied / 4) + SpareLines;
         _copied = 0;
         try
         {
@@ -48,7 +48,8 @@ internal sealed class LogCopier(SwarmTask task, ITaskController controller, LogA
 
             expected += end.Count;
             var isCopied = await TryCopyTailAsync(end, expected, cancellationToken)
-                || await TryCopyTailAsync(end, (2 * expected) + BurstLines, cancellationToken);
+                || await TryCopyTailAsync(end, 8 * expected, cancellationToken)
+                || await TryCopyTailAsync(end, (8 * expected) + BurstLines, cancellationToken);
             if (!isCopied)
             {
                 await CopyAfterAsync(new LogSubscriptionOptions { Since = end.Time }, Rotated, cancellationToken);
