@@ -28,6 +28,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
     // The engine completes a request even if the caller cancels, so the next step must wait for it.
     private Task _request = Task.CompletedTask;
     private string? _image;
+    private DockerLogs? _logs;
     private bool _keepsVolumes;
 
     // These requests have timed out, and the engine may still carry them out.
@@ -236,8 +237,11 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         ? new PortStatus { Ports = { HostPorts.Of(task) } }
         : ContainerPorts.StatusOf((await InspectAsync(cancellationToken))?.NetworkSettings?.Ports);
 
-    public IAsyncEnumerable<LogMessage> ReadLogsAsync(LogSubscriptionOptions options, CancellationToken cancellationToken) =>
-        new DockerLogs(engine.Client, _names.ResolveAsync).ReadAsync(options, cancellationToken);
+    public IAsyncEnumerable<LogMessage> ReadLogsAsync(LogSubscriptionOptions options, CancellationToken cancellationToken)
+    {
+        _logs ??= new DockerLogs(engine.Client, _names.ResolveAsync);
+        return _logs.ReadAsync(options, cancellationToken);
+    }
 
     public async Task<IExecChannel> OpenAsync(ExecRequest request, CancellationToken cancellationToken)
     {

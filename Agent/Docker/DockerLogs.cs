@@ -12,11 +12,21 @@ internal sealed class DockerLogs(DockerClient client, Func<CancellationToken, Ta
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(20);
 
+    // They follow from the task, so a periodic read need not inspect the container again.
+    private IReadOnlyList<LogAttr>? _details;
+
     /// <exception cref="TaskException">There is no container, or its log driver cannot be read.</exception>
     public async IAsyncEnumerable<LogMessage> ReadAsync(LogSubscriptionOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var (description, isNew) = await FindAsync(options.Follow, cancellationToken);
-        using var output = await OpenAsync(description.ID, options, isNew, cancellationToken);
+        var isNew = false;
+        if (options.Follow || _details is not { } details)
+        {
+            (var description, isNew) = await FindAsync(options.Follow, cancellationToken);
+            details = LogDetails.Of(description);
+            _details = details;
+        }
+
+        using var output = await OpenAsync(await resolve(cancellationToken), options, isNew, cancellationToken);
         if (options is { Follow: false, Tail: < 0 })
         {
             // The engine flushes each line, and would wake this process for every one.
@@ -25,7 +35,6 @@ internal sealed class DockerLogs(DockerClient client, Func<CancellationToken, Ta
 
         var stdout = new EngineLines(LogStream.Stdout);
         var stderr = new EngineLines(LogStream.Stderr);
-        var details = LogDetails.Of(description);
         var buffer = new byte[32 << 10];
         var skipped = options.Tail;
         while (await ReadAsync(output, buffer, cancellationToken) is { EOF: false } read)
