@@ -237,7 +237,8 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
         ? new PortStatus { Ports = { HostPorts.Of(task) } }
         : ContainerPorts.StatusOf((await InspectAsync(cancellationToken))?.NetworkSettings?.Ports);
 
-    public IAsyncEnumerable<LogMessage> ReadLogsAsync(LogSubscriptionOptions options, CancellationToken cancellationToken)
+    public IAsyncEnumerable<LogMessage> ReadLogsAsync(
+        LogSubscriptionOptions options, CancellationToken cancellationToken)
     {
         _logs ??= new DockerLogs(engine.Client, _names.ResolveAsync);
         return _logs.ReadAsync(options, cancellationToken);

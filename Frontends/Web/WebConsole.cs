@@ -63,7 +63,8 @@ public static class WebConsole
         var clients = new SwarmClients(manager.ForwardingCaller());
         var audit = new FrontEndAudit(manager, time);
         var sessions = new Sessions(store, time);
-        var pages = new PageRenderer(new PageTable(store, clients, new ChartSource(grains, time), time), app.Services, loggers);
+        var pages = new PageRenderer(
+            new PageTable(store, clients, new ChartSource(grains, time), time), app.Services, loggers);
         var live = new LivePages(pages, changes, time, loggers.CreateLogger<LivePages>());
         app.Lifetime.ApplicationStopping.Register(live.Dispose);
         if (options.Certificate is { } reloaded)

@@ -15,7 +15,8 @@ internal sealed class HistoryService(ISwarmStore store, HistoryCopies copies, De
     private const int MaxText = 1000;
 
     /// <inheritdoc />
-    public override async Task<ListServiceEventsResponse> ListServiceEvents(ListServiceEventsRequest request, ServerCallContext context)
+    public override async Task<ListServiceEventsResponse> ListServiceEvents(
+        ListServiceEventsRequest request, ServerCallContext context)
     {
         Require(request.ServiceId);
         var query = new EventQuery { Service = request.ServiceId, Limit = MaxEvents, FromCopy = request.FromCopy };
@@ -26,12 +27,14 @@ internal sealed class HistoryService(ISwarmStore store, HistoryCopies copies, De
     }
 
     /// <inheritdoc />
-    public override Task<NoteServiceEventResponse> NoteServiceEvent(NoteServiceEventRequest request, ServerCallContext context)
+    public override Task<NoteServiceEventResponse> NoteServiceEvent(
+        NoteServiceEventRequest request, ServerCallContext context)
     {
         Require(request.ServiceId);
         if (request.Text.Length is 0 or > MaxText)
         {
-            throw new RpcException(new Status(StatusCode.InvalidArgument, $"text: must have 1 to {MaxText} characters"));
+            throw new RpcException(
+                new Status(StatusCode.InvalidArgument, $"text: must have 1 to {MaxText} characters"));
         }
 
         if (store.Current.Find<Service>(request.ServiceId) is null)

@@ -27,7 +27,8 @@ namespace SwarmOrleans.Silo.Hosting;
 /// <param name="peers">Knows who is a manager; null to let everybody with a manager's certificate.</param>
 /// <param name="link">Where other silos come in; null for a silo that none can reach.</param>
 /// <param name="history">Takes what the grains decide and measure; null for one in memory.</param>
-public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options, PeerConnections? peers = null, SiloLink? link = null, ManagerHistory? history = null)
+public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options,
+    PeerConnections? peers = null, SiloLink? link = null, ManagerHistory? history = null)
     : IAsyncDisposable, ISiloGrains
 {
     private static readonly TimeSpan RebuildPause = TimeSpan.FromSeconds(1);

@@ -57,7 +57,8 @@ return await new RootCommand("Load programs: each starts what it measures, print
             given.GetValue(clients)!, given.GetValue(noPlaintext), given.GetValue(rounds), given.GetValue(seconds), given.GetValue(disk)!, report)),
     Load("deploy", "from the create of a service to its tasks RUNNING", deployOptions, (given, report) =>
         DeployLoad.RunAsync(
-            given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds), given.GetValue(disk)!,
+            given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds),
+            given.GetValue(disk)!,
             given.GetValue(swarmd), report)),
     Load("update", "a rolling update, one task at a time", [managers, agents, tasks, rounds, disk], (given, report) =>
         UpdateLoad.RunAsync(

@@ -46,7 +46,8 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, ChartSour
         {
             [] => await OfSwarmAsync(Overview.Of(view, leader), request, cancellationToken),
             ["stacks", var name] => await OfStackAsync(view, StackLink.NameIn(name), request, cancellationToken),
-            ["services", var id] when ServiceView.Of(view, id, now) is { } service => await OfServiceAsync(service, request, cancellationToken),
+            ["services", var id] when ServiceView.Of(view, id, now) is { } service =>
+                await OfServiceAsync(service, request, cancellationToken),
             ["nodes", var id] when NodeView.Of(view, id, leader) is { } node => await OfNodeAsync(node, request, cancellationToken),
             ["tasks", var id] when view.Find<SwarmTask>(id) is { } task => OfTask(view, task, now, await charts.OfTaskAsync(id)),
             ["search"] => new PageContent("Search", typeof(SearchPage), new() { ["Results"] = SearchResults.Of(view, Parameter(request, "q")) }) { IsLive = false },

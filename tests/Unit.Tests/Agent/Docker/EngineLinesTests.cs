@@ -26,7 +26,8 @@ public sealed class EngineLinesTests
     {
         var piece = new string('x', 16 << 10);
         var cut = $"{piece[1..]}\uFFFD";
-        var messages = new EngineLines(LogStream.Stdout).Add(Encoding.UTF8.GetBytes($"{Stamp}{piece}{Stamp}{cut}{Stamp}end\n"));
+        var messages = new EngineLines(LogStream.Stdout)
+            .Add(Encoding.UTF8.GetBytes($"{Stamp}{piece}{Stamp}{cut}{Stamp}end\n"));
         Assert.Equal([$"{piece}{cut}end\n"], messages.Select(m => m.Data.ToStringUtf8()));
     }
 

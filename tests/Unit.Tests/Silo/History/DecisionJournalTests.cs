@@ -45,11 +45,13 @@ public sealed class DecisionJournalTests : IAsyncDisposable
     {
         await _world.CreateAsync(NodeOf("n1", "alpha"));
         var web =
-            await _world.CreateServiceAsync("web", s => s.Task.Placement = new Placement { Constraints = { "node.labels.gpu == yes" } });
+            await _world.CreateServiceAsync(
+                "web", s => s.Task.Placement = new Placement { Constraints = { "node.labels.gpu == yes" } });
         await ReconcileAsync(web);
         await PlaceAsync();
         Assert.Equal(
-            "1 a task is pending: no suitable node (scheduling constraints not satisfied on 1 node)", (await ToldAsync())[^1]);
+            "1 a task is pending: no suitable node (scheduling constraints not satisfied on 1 node)",
+            (await ToldAsync())[^1]);
     }
 
     [Fact]
@@ -74,7 +76,8 @@ public sealed class DecisionJournalTests : IAsyncDisposable
 
     private Task<ReconcileResult> ReconcileAsync(Service service) =>
         new ServiceRunner(
-            _world.Store, new RandomIdSource(new Random(_world.Store.Current.Version.GetHashCode())), _world.Time, Recorded.History.Journal).ReconcileAsync(service.Id, ControlWorld.Stop);
+            _world.Store, new RandomIdSource(new Random(_world.Store.Current.Version.GetHashCode())), _world.Time,
+                Recorded.History.Journal).ReconcileAsync(service.Id, ControlWorld.Stop);
 
     private Task PlaceAsync()
     {
