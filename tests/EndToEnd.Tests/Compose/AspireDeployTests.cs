@@ -44,7 +44,7 @@ public sealed class AspireDeployTests(SharedLab shared) : SharedLabTest(shared)
             timeout 1 cat > /proc/1/fd/1
             printf 'HTTP/1.0 200 OK\r\n\r\n'
             """);
-        await CtlAsync("service create --name otlp --stop-grace-period 1s tiny "
+        await CtlAsync("service create --detach=false --name otlp --stop-grace-period 1s tiny "
             + "nc -ll -p 4318 -e sh -c \"$(cat collector.sh)\"");
         await CtlAsync("cluster update default --telemetry otlp:4318 --telemetry-key notes_password");
         await Client.UntilPrintsAsync(
