@@ -1,5 +1,7 @@
 using SwarmOrleans.Cli;
+using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Platform;
 
+SystemCertificates.SkipIfUnused();
 RawTerminal.EnableEscapeSequences();
 return await SwarmctlCommand.Create(Console.Out, Console.Error).In(TerminalInfo.OfProcess()).RunAsync(args);

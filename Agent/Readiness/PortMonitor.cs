@@ -19,6 +19,7 @@ internal sealed class PortMonitor(
 {
     private const int MaxListeners = 20;
 
+    private static readonly TimeSpan FirstPoll = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan FastPoll = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MediumPoll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SlowPoll = TimeSpan.FromSeconds(10);
@@ -131,7 +132,9 @@ internal sealed class PortMonitor(
         var isYoung = time.GetElapsedTime(_startedAt) < YoungTime;
         if (!isReady && !StatusNotes.IsServing(status()))
         {
-            return isYoung ? FastPoll : MediumPoll;
+            // Many servers listen within a few milliseconds of their start.
+            var ticks = Math.Clamp(time.GetElapsedTime(_startedAt).Ticks, FirstPoll.Ticks, FastPoll.Ticks);
+            return isYoung ? TimeSpan.FromTicks(ticks) : MediumPoll;
         }
 
         var mayChangeSoon = lasting.Count < _closedSince.Count || (isYoung && lasting.Count > 0);

@@ -38,7 +38,7 @@ internal sealed class SshManager : ISshManager
         {
             UseProxy = false,
             EnableMultipleHttp2Connections = true,
-            ConnectCallback = (_, _) => new(new SshStream([.. _options, .. _arguments])),
+            ConnectCallback = (_, _) => new(ProcessStream.Ssh([.. _options, .. _arguments])),
         };
         _invoker = new HttpMessageInvoker(handler);
         _calls = ControlSocket.Over(handler);

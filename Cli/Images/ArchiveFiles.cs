@@ -52,11 +52,7 @@ internal static class ArchiveFiles
     {
         await using (source)
         {
-            var path = CreateTemporaryFile();
-            var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
-
-            // Deleted while it is open, so that a killed process leaves nothing.
-            File.Delete(path);
+            var file = CreateSpool();
             try
             {
                 await source.CopyToAsync(file, BufferSize, cancellationToken);
@@ -73,6 +69,17 @@ internal static class ArchiveFiles
                 throw;
             }
         }
+    }
+
+    /// <summary>An empty temporary file.</summary>
+    public static FileStream CreateSpool()
+    {
+        var path = CreateTemporaryFile();
+        var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
+
+        // Deleted while it is open, so that a killed process leaves nothing.
+        File.Delete(path);
+        return file;
     }
 
     // An image can be larger than /tmp, which Debian 13 and others keep in memory.

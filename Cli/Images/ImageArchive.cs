@@ -56,7 +56,7 @@ internal sealed class ImageArchive
     public bool Has(ImageBlob blob) => _files.ContainsKey(blob.Digest);
 
     public void Read(ImageBlob blob, long position, Span<byte> buffer) =>
-        _tar.Read(_files.GetValueOrDefault(blob.Digest) ?? throw new InvalidDataException("the managers have lost one of its layers meanwhile; push it again"), position, buffer);
+        _tar.Read(_files.GetValueOrDefault(blob.Digest) ?? throw new InvalidDataException("the managers have lost one of its layers meanwhile"), position, buffer);
 
     private static List<Entry> Named(List<Entry> all, string? name)
     {
@@ -191,7 +191,7 @@ internal sealed class ImageArchive
     {
         Span<byte> start = stackalloc byte[(int)Math.Min(4, file.Length)];
         _tar.Read(file, 0, start);
-        var compression = start is [0x1f, 0x8b, ..] ? Compression.Gzip : start is [0x28, 0xb5, 0x2f, 0xfd] ? Compression.Zstd : Compression.None;
+        var compression = ImageManifest.CompressionOf(start);
         var digest = compression == Compression.None ? diffId
             : file.Name.StartsWith(BlobPrefix, StringComparison.Ordinal) ? ImageManifest.Sha256 + file.Name[BlobPrefix.Length..]
             : Hash(file);

@@ -6,11 +6,15 @@ namespace SwarmOrleans.Cli.Images;
 /// <summary>Builds images in the local engine. If that is a node's, it hands them over to its clean-up.</summary>
 /// <param name="progress">Gets the output of builds, and warnings.</param>
 /// <param name="isOnNode">Whether the engine is a node's.</param>
-internal sealed class ImageBuilder(TextWriter progress, bool isOnNode)
+/// <param name="hasBuildx">False for the classic builder.</param>
+internal sealed class ImageBuilder(TextWriter progress, bool isOnNode, bool hasBuildx)
 {
+    public bool HasBuildx => hasBuildx;
+
     public static async Task<ImageBuilder> CreateAsync(
         TextWriter progress, IReadOnlyList<Node> nodes, CancellationToken cancellationToken)
     {
+        var hasBuildx = LocalDocker.HasBuildxAsync(cancellationToken);
         var engines = nodes.Select(node => node.Description?.CleanedEngineId).Where(id => id?.Length > 0).ToList();
 
         // An earlier manager would not tell the agent which builds are still deployed.
@@ -18,16 +22,16 @@ internal sealed class ImageBuilder(TextWriter progress, bool isOnNode)
         var isOnNode = engines.Count > 0
             && NodeCapabilities.ImageExpiry.UnsupportedError(managers) is null
             && engines.Contains(await LocalDocker.TryGetEngineIdAsync(cancellationToken));
-        return new ImageBuilder(progress, isOnNode);
+        return new ImageBuilder(progress, isOnNode, await hasBuildx);
     }
 
     /// <returns>The image's ID.</returns>
-    public async Task<string> BuildAsync(ImageBuild build, CancellationToken cancellationToken)
+    public async Task<string> BuildAsync(ImageBuild build, bool isConcurrent, CancellationToken cancellationToken)
     {
-        var docker = new LocalDocker(progress);
+        var docker = new LocalDocker(progress) { IsConcurrent = isConcurrent };
         if (!isOnNode)
         {
-            return await docker.BuildAsync(build, _ => Task.CompletedTask, cancellationToken);
+            return await docker.BuildAsync(build, hasBuildx, _ => Task.CompletedTask, cancellationToken);
         }
 
         var name = build.Target.Name;
@@ -37,7 +41,7 @@ internal sealed class ImageBuilder(TextWriter progress, bool isOnNode)
         {
             // The container of a failed step would keep its image for ever.
             var tidy = build with { Arguments = ["--force-rm", .. build.Arguments] };
-            var id = await docker.BuildAsync(tidy, KeepStageAsync, cancellationToken);
+            var id = await docker.BuildAsync(tidy, hasBuildx, KeepStageAsync, cancellationToken);
             await TagAsync(id, BuildTag.Of(name, id));
             return id;
         }

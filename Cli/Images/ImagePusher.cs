@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.CommandLine;
 using System.IO.Compression;
-using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
 using SwarmOrleans.Cli.Commands.Stacks;
@@ -31,38 +30,56 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
     /// <summary>Pushes an image of the local engine.</summary>
     public async Task<PushImageResponse> PushLocalAsync(string image, string id, SwarmImage target, CancellationToken cancellationToken)
     {
-        // The managers do not know an image's variant, so a platform is checked against the image itself.
-        var isNamed = Platform is not null && Platform != ImagePlatform.OfEngine;
-        var known = isNamed ? null : await FindPushedAsync(id, target, cancellationToken);
-        if (known is not null
-            && (await _client.PreparePushAsync(known, cancellationToken: cancellationToken)).Uploads.Count == 0)
+        await using var engine = new EngineConnection();
+        return await PushLocalAsync(engine, image, id, target, cancellationToken);
+    }
+
+    /// <summary>Reads only the layers that the swarm lacks. If that fails, it exports the whole image.</summary>
+    public async Task<PushImageResponse> PushLocalAsync(
+        EngineConnection engine, string image, string id, SwarmImage target, CancellationToken cancellationToken)
+    {
+        try
         {
-            return await CommitAsync(known, sent: 0, cancellationToken);
+            var local = await engine.OpenImageAsync(id, Platform == ImagePlatform.OfEngine, cancellationToken);
+            if (await TryPushKnownAsync(local.ConfigDigest, target, cancellationToken) is { } known)
+            {
+                return known;
+            }
+
+            await using var spool = ArchiveFiles.CreateSpool();
+            var stored = await FindLayersAsync(local, target, cancellationToken);
+            var archive = await new ImageParts(spool).FillAsync(local, stored, Platform, cancellationToken);
+            return await PushAsync(archive, target, cancellationToken);
         }
+        catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            // In the classic image store, an ID is the digest of the config.
+            if (await TryPushKnownAsync(id, target, cancellationToken) is { } known)
+            {
+                return known;
+            }
 
-        return await ReadLocalAsync(image, target, IsEnoughAsync, archive => PushAsync(archive, target, cancellationToken), cancellationToken);
-
-        // After a restore, for one, the managers list layers that they do not have.
-        async Task<bool> IsEnoughAsync(ImageArchive archive) =>
-            (await _client.PreparePushAsync(Named(archive, target), cancellationToken: cancellationToken)).Uploads.All(upload => archive.Has(upload.Blob));
+            await globals.Error.WriteLineAsync($"Exporting all of {target.Name} from the engine: {e.Message}");
+            return await ExportAsync(image, all => PushAsync(all, target, cancellationToken), cancellationToken);
+        }
     }
 
     /// <summary>The reference that a push of a local image would give, if the managers already have that image.</summary>
     public async Task<SwarmImage?> FindAsync(string image, string id, SwarmImage target, CancellationToken cancellationToken)
     {
-        var stored = await ListAsync(target, cancellationToken);
-        var request = await FindPushedAsync(id, target, cancellationToken)
-            ?? (stored.Count == 0 ? null : await ReadLocalAsync(image, target, _ => Task.FromResult(true), archive => Task.FromResult(Named(archive, target)), cancellationToken));
-        return request?.Reference is { } reference && stored.Exists(i => i.Id == reference.Id) ? reference : null;
+        var known = await FindPushedAsync(id, target, cancellationToken);
+        if (known is null && (await ListAsync(target, cancellationToken)).Count > 0)
+        {
+            var config = await ReadConfigDigestAsync(image, id, cancellationToken);
+            known = await FindPushedAsync(config, target, cancellationToken);
+        }
+
+        return known?.Reference;
     }
 
     /// <summary>After a restore, for one, the managers list images whose layers they lack.</summary>
-    public async Task<bool> IsCompleteAsync(StoredImage image, CancellationToken cancellationToken)
-    {
-        var request = await FindPushedAsync(image.Config.Digest, new(image.Name, null, null), cancellationToken);
-        return request is not null
-            && (await _client.PreparePushAsync(request, cancellationToken: cancellationToken)).Uploads.Count == 0;
-    }
+    public async Task<bool> IsCompleteAsync(StoredImage image, CancellationToken cancellationToken) =>
+        (await FindMissingAsync(RequestOf(image, ImageReference.DefaultTag), cancellationToken)).Count == 0;
 
     /// <summary>Opens an archive for the duration of <paramref name="use"/>, and names it in errors.</summary>
     public async Task<T> ReadAsync<T>(
@@ -82,11 +99,12 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
     /// <exception cref="InvalidDataException">A layer does not match its digest.</exception>
     public async Task<PushImageResponse> PushAsync(ImageArchive archive, SwarmImage target, CancellationToken cancellationToken)
     {
-        var (request, progress) = (Named(archive, target), new PushProgress(globals, TimeProvider.System));
+        var progress = new PushProgress(globals, TimeProvider.System);
         for (var attempt = 1; ; attempt++)
         {
             try
             {
+                var request = await ChooseAsync(archive, target, cancellationToken);
                 var prepared = await _client.PreparePushAsync(request, cancellationToken: cancellationToken);
                 foreach (var upload in prepared.Uploads)
                 {
@@ -104,40 +122,96 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
 
     private static PushImageRequest Named(ImageArchive archive, SwarmImage target) => new(archive.Request) { Name = target.Name, Tag = target.Tag ?? ImageReference.DefaultTag };
 
-    // With the containerd image store, docker push is several times faster than docker save, and skips stored layers. It fails if the engine has another
-    // loopback interface, as on Docker Desktop. The classic store would compress each layer anew.
-    private async Task<T> ReadLocalAsync<T>(string image, SwarmImage target, Func<ImageArchive, Task<bool>> isEnough, Func<ImageArchive, Task<T>> use, CancellationToken cancellationToken)
+    private static PushImageRequest RequestOf(StoredImage image, string tag) => new()
     {
-        if (await LocalDocker.HasContainerdStoreAsync(cancellationToken))
+        Name = image.Name,
+        Tag = tag,
+        Config = image.Config,
+        Layers = { image.Layers },
+        Platform = image.Platform,
+    };
+
+    private Task<T> ExportAsync<T>(
+        string image, Func<ImageArchive, Task<T>> use, CancellationToken cancellationToken) =>
+        ReadAsync($"image {image}", () => LocalDocker.SaveAsync(image, cancellationToken), null, use);
+
+    private async Task<string> ReadConfigDigestAsync(string image, string id, CancellationToken cancellationToken)
+    {
+        try
         {
-            var stored = (await ListAsync(target, cancellationToken)).SelectMany(found => found.Layers).DistinctBy(layer => layer.Digest).ToDictionary(layer => layer.Digest);
-            try
-            {
-                await using var receiver = new PushReceiver(stored);
-                if (await LocalDocker.TryPushAsync(image, receiver.Reference, cancellationToken) is { } digest
-                    && receiver.Open(digest, Platform) is var archive
-                    && await isEnough(archive))
-                {
-                    return await use(archive);
-                }
-            }
-            catch (Exception e) when (e is HttpListenerException or InvalidDataException or IOException)
-            {
-                // The export below reports a fault of the image itself.
-            }
+            await using var engine = new EngineConnection();
+            return (await engine.OpenImageAsync(id, mayChoose: true, cancellationToken)).ConfigDigest;
+        }
+        catch (Exception e) when (e is InvalidDataException or IOException)
+        {
+            return await ExportAsync(image, all => Task.FromResult(all.Request.Config.Digest), cancellationToken);
+        }
+    }
+
+    private async Task<PushImageResponse?> TryPushKnownAsync(
+        string config, SwarmImage target, CancellationToken cancellationToken)
+    {
+        // The managers do not know an image's variant, so a platform is checked against the image itself.
+        var isNamed = Platform is not null && Platform != ImagePlatform.OfEngine;
+        var known = isNamed ? null : await FindPushedAsync(config, target, cancellationToken);
+        if (known is null || (await FindMissingAsync(known, cancellationToken)).Count > 0)
+        {
+            return null;
         }
 
-        return await ReadAsync($"image {image}", () => LocalDocker.SaveAsync(image, cancellationToken), null, use);
+        try
+        {
+            return await CommitAsync(known, sent: 0, cancellationToken);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    // The stored form of the same image keeps its digest, however this engine compresses the layers.
+    private async Task<PushImageRequest> ChooseAsync(
+        ImageArchive archive, SwarmImage target, CancellationToken cancellationToken)
+    {
+        var known = await FindPushedAsync(archive.Request.Config.Digest, target, cancellationToken);
+        var isUsable = known is not null && (await FindMissingAsync(known, cancellationToken)).TrueForAll(archive.Has);
+        return isUsable ? known! : Named(archive, target);
+    }
+
+    private async Task<List<ImageBlob>> FindMissingAsync(PushImageRequest request, CancellationToken cancellationToken)
+    {
+        var prepared = await _client.PreparePushAsync(request, cancellationToken: cancellationToken);
+        return [.. prepared.Uploads.Select(upload => upload.Blob)];
+    }
+
+    private async Task<IReadOnlyDictionary<string, ImageBlob>> FindLayersAsync(
+        IEngineImage image, SwarmImage target, CancellationToken cancellationToken)
+    {
+        var digests = image.Layers.SelectMany(layer => new[] { layer.Digest, layer.DiffId }).Distinct();
+        var request = new ListLayersRequest { Name = target.Name, Digests = { digests } };
+        try
+        {
+            return (await _client.ListLayersAsync(request, cancellationToken: cancellationToken)).Layers;
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            var layers = (await ListAsync(target, cancellationToken)).SelectMany(found => found.Layers);
+            return layers.DistinctBy(layer => layer.Digest).ToDictionary(layer => layer.Digest);
+        }
     }
 
     public async Task<List<StoredImage>> ListAsync(SwarmImage target, CancellationToken cancellationToken) =>
         [.. (await _client.ListImagesAsync(new ListImagesRequest { Name = target.Name }, cancellationToken: cancellationToken)).Images.Select(status => status.Image)];
 
-    // In the classic image store an id is the digest of the config, which pins the layers. That saves the export of an unchanged image.
-    private async Task<PushImageRequest?> FindPushedAsync(string id, SwarmImage target, CancellationToken cancellationToken) =>
-        (await ListAsync(target, cancellationToken)).Where(image => image.Config.Digest == id).MaxBy(image => image.PushedAt) is { } known
-            ? new PushImageRequest { Name = target.Name, Tag = target.Tag ?? ImageReference.DefaultTag, Config = known.Config, Layers = { known.Layers }, Platform = known.Platform }
-            : null;
+    // A config pins the content of its layers.
+    private async Task<PushImageRequest?> FindPushedAsync(
+        string config, SwarmImage target, CancellationToken cancellationToken)
+    {
+        var tag = target.Tag ?? ImageReference.DefaultTag;
+        var same = (await ListAsync(target, cancellationToken)).Where(image => image.Config.Digest == config);
+        var known = same.MaxBy(image => (image.Tags.Contains(tag), image.PushedAt));
+        return known is null ? null : RequestOf(known, tag);
+    }
 
     private async Task<PushImageResponse> CommitAsync(PushImageRequest request, long sent, CancellationToken cancellationToken)
     {

@@ -2,15 +2,17 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Enumeration;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using SwarmOrleans.Compose.Building;
 
 namespace SwarmOrleans.Cli.Images;
 
 /// <summary>The user's <c>docker</c> command, with its own context, builder and credentials.</summary>
 /// <param name="progress">Gets the standard output of builds.</param>
-internal sealed partial class LocalDocker(TextWriter progress)
+internal sealed class LocalDocker(TextWriter progress)
 {
+    /// <summary>Other builds run at the same time, so each line of output names its service.</summary>
+    public bool IsConcurrent { get; init; }
+
     /// <summary>The image's id; null if the engine does not have it, or not for this platform.</summary>
     public static async Task<string?> FindAsync(string image, string? platform, CancellationToken cancellationToken)
     {
@@ -93,22 +95,6 @@ internal sealed partial class LocalDocker(TextWriter progress)
     public static async Task<bool> HasContainerdStoreAsync(CancellationToken cancellationToken) =>
         (await RunAsync(["info", "--format={{.DriverStatus}}"], ReadTextAsync, cancellationToken)).Output.Contains("io.containerd.snapshotter", StringComparison.Ordinal);
 
-    /// <summary>Pushes the image under a temporary tag. Returns the digest of its manifest or index; null after a failure.</summary>
-    public static async Task<string?> TryPushAsync(string image, string tag, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (await RunAsync(["tag", "--", image, tag], ReadTextAsync, CancellationToken.None)).IsOk
-                && await RunAsync(["push", "--", tag], ReadTextAsync, cancellationToken) is (true, var output, _) && PushedDigest().Match(output) is { Success: true } match
-                ? match.Groups[1].Value
-                : null;
-        }
-        finally
-        {
-            await RunAsync(["image", "rm", "--no-prune", "--", tag], ReadTextAsync, CancellationToken.None);
-        }
-    }
-
     /// <summary>Null if the engine does not answer.</summary>
     public static async Task<string?> TryGetEngineIdAsync(CancellationToken cancellationToken)
     {
@@ -141,12 +127,12 @@ internal sealed partial class LocalDocker(TextWriter progress)
 
     /// <returns>The ID of the built image.</returns>
     public async Task<string> BuildAsync(
-        ImageBuild build, Func<string, Task> onLine, CancellationToken cancellationToken)
+        ImageBuild build, bool hasBuildx, Func<string, Task> onLine, CancellationToken cancellationToken)
     {
         var scratch = Directory.CreateTempSubdirectory("swarmctl-build-");
         try
         {
-            var command = new BuildInvocation(build, await HasBuildxAsync(cancellationToken), scratch.FullName);
+            var command = new BuildInvocation(build, hasBuildx, scratch.FullName);
             await RunBuildAsync(command.Prepare(), build, onLine, cancellationToken);
 
             // The tag comes last, since another job on this engine may have moved it.
@@ -170,24 +156,40 @@ internal sealed partial class LocalDocker(TextWriter progress)
     private async Task RunBuildAsync(
         ProcessStartInfo start, ImageBuild build, Func<string, Task> onLine, CancellationToken cancellationToken)
     {
+        var prefix = IsConcurrent ? $"{build.Service} | " : "";
+        start.RedirectStandardError = IsConcurrent;
+        if (IsConcurrent && Environment.GetEnvironmentVariable("BUILDKIT_PROGRESS") == "tty")
+        {
+            start.Environment["BUILDKIT_PROGRESS"] = "plain";
+        }
+
         using var process = Start(start);
         using var stop = cancellationToken.Register(() => process.Kill(entireProcessTree: true));
         var input = WriteAsync(process.StandardInput, build.Input);
+        var errors = IsConcurrent ? RelayAsync(process.StandardError, prefix, cancellationToken) : Task.CompletedTask;
         while (await process.StandardOutput.ReadLineAsync(cancellationToken) is { } line)
         {
             await onLine(line);
-            await progress.WriteLineAsync(line);
+            await progress.WriteLineAsync(prefix + line);
         }
 
-        await Task.WhenAll(input, process.WaitForExitAsync(cancellationToken));
+        await Task.WhenAll(input, errors, process.WaitForExitAsync(cancellationToken));
         if (process.ExitCode != 0)
         {
             throw new CommandException($"the build of service {build.Service} has failed with status {process.ExitCode}; nothing was deployed");
         }
     }
 
+    private async Task RelayAsync(StreamReader source, string prefix, CancellationToken cancellationToken)
+    {
+        while (await source.ReadLineAsync(cancellationToken) is { } line)
+        {
+            await progress.WriteLineAsync(prefix + line);
+        }
+    }
+
     // Podman's docker command answers for buildx too, but lacks its flags.
-    private static async Task<bool> HasBuildxAsync(CancellationToken cancellationToken)
+    public static async Task<bool> HasBuildxAsync(CancellationToken cancellationToken)
     {
         if (Environment.GetEnvironmentVariable("DOCKER_BUILDKIT")?.ToLowerInvariant() is "0" or "f" or "false")
         {
@@ -197,9 +199,6 @@ internal sealed partial class LocalDocker(TextWriter progress)
         var (isOk, version, _) = await RunAsync(["buildx", "version"], ReadTextAsync, cancellationToken);
         return isOk && version.Contains("buildx", StringComparison.Ordinal);
     }
-
-    [GeneratedRegex("latest: digest: (sha256:[0-9a-f]{64})")]
-    private static partial Regex PushedDigest();
 
     private static async Task WriteAsync(StreamWriter input, string? text)
     {

@@ -16,16 +16,16 @@ internal sealed class TarIndex : IArchiveContent
     private readonly Stream _archive;
 
     /// <exception cref="InvalidDataException">It is truncated, or is no tar archive.</exception>
-    public TarIndex(Stream archive)
+    public TarIndex(Stream archive, int maxEntries = MaxEntries)
     {
         (_archive, archive.Position) = (archive, 0);
         using var reader = new TarReader(archive, leaveOpen: true);
         for (var count = 0; Next(reader) is { } entry; count++)
         {
             var name = Normalize(entry.Name);
-            if (count == MaxEntries)
+            if (count == maxEntries)
             {
-                throw new InvalidDataException($"it has more than {MaxEntries} entries");
+                throw new InvalidDataException($"it has more than {maxEntries} entries");
             }
 
             if (entry.EntryType is TarEntryType.SymbolicLink or TarEntryType.HardLink)

@@ -29,7 +29,7 @@ internal sealed class RootShell(Stream connection) : IRootShell
     public static async Task<IRootShell> OpenAsync(string url, CancellationToken cancellationToken)
     {
         // The connection to the control socket runs beside this one, and would bind the same ports.
-        var shell = new RootShell(new SshStream(["-o", "ClearAllForwardings=yes", .. SshUrl.LoginOf(url), Start]));
+        var shell = new RootShell(ProcessStream.Ssh(["-o", "ClearAllForwardings=yes", .. SshUrl.LoginOf(url), Start]));
         try
         {
             await shell.LoadAsync(cancellationToken);

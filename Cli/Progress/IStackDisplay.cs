@@ -6,12 +6,17 @@ namespace SwarmOrleans.Cli.Progress;
 internal interface IStackDisplay
 {
     void Show(IReadOnlyDictionary<string, string> lines);
+
+    /// <summary>Prints a line that stays.</summary>
+    void Announce(string line);
 }
 
 /// <summary>For scripts and files: the lines that have changed.</summary>
 internal sealed class StackLines(TextWriter output) : IStackDisplay
 {
     private readonly Dictionary<string, string> _last = new(StringComparer.Ordinal);
+
+    public void Announce(string line) => output.WriteLine(line);
 
     public void Show(IReadOnlyDictionary<string, string> lines)
     {
@@ -30,6 +35,13 @@ internal sealed class StackLines(TextWriter output) : IStackDisplay
 internal sealed class StackScreen(TextWriter output, int width, int height) : IStackDisplay
 {
     private int _shown;
+
+    public void Announce(string line)
+    {
+        output.Write(_shown > 0 ? $"\e[{_shown}A\e[J" : "");
+        output.WriteLine(ControlCharacters.EscapeCell(line));
+        _shown = 0;
+    }
 
     public void Show(IReadOnlyDictionary<string, string> lines)
     {

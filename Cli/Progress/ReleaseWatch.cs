@@ -10,6 +10,9 @@ internal sealed class ReleaseWatch(Release release, Func<CancellationToken, Task
 {
     public Release Current { get; private set; } = release;
 
+    /// <summary>Null to announce no service.</summary>
+    public LiveNotice? Live { get; init; }
+
     public bool HasEnded => Current.Outcome != ReleaseOutcome.Running;
 
     /// <summary>It waits for a service that this client will not start, so its end is not worth waiting for.</summary>

@@ -65,6 +65,10 @@ internal sealed class StackWait(
                     waiting.Remove(state.Service.Id);
                     End(name, status, watch.FirstFailure);
                 }
+                else if (!Jobs.Contains(name) && Goals.GetValueOrDefault(name) != WaitGoal.Started)
+                {
+                    await AnnounceAsync(status.Progress, cancellationToken);
+                }
             }
 
             display.Show(lines);
@@ -93,6 +97,15 @@ internal sealed class StackWait(
         var line = string.Join("; ", parts.Where(t => !string.IsNullOrEmpty(t)));
         var closed = status.Progress.Current.Select(slot => slot.ClosedPorts()).FirstOrDefault(t => t.Length > 0, "");
         return line.Contains(closed, StringComparison.Ordinal) ? line : $"{line}; {closed}";
+    }
+
+    private async Task AnnounceAsync(RolloutProgress progress, CancellationToken cancellationToken)
+    {
+        if (Release?.Live is { } live
+            && await live.ObserveAsync(Release.Current, progress, cancellationToken) is { } line)
+        {
+            display.Announce(line);
+        }
     }
 
     private ServiceWatch WatchOf(string id, string name)

@@ -48,6 +48,9 @@ internal sealed class ImageService(ISwarmStore store, ImageCatalog catalog, Imag
         };
     });
 
+    public override Task<ListLayersResponse> ListLayers(ListLayersRequest request, ServerCallContext context) =>
+        AnswerAsync(() => Task.FromResult(new StoredLayers(replica.Directory).Find(store.Current, request)));
+
     /// <summary>The call's response, with errors of use cases and of the disk as statuses.</summary>
     internal static async Task<T> AnswerAsync<T>(Func<Task<T>> call)
     {

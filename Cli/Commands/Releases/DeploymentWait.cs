@@ -24,7 +24,8 @@ internal sealed class DeploymentWait
         _result = result;
         _stack = stack;
         _response = response;
-        Release = response.Release is null ? null : new ReleaseWatch(response.Release, ReadAsync);
+        var live = new LiveNotice(new RouteReport(globals, result).FindUrlsAsync);
+        Release = response.Release is null ? null : new ReleaseWatch(response.Release, ReadAsync) { Live = live };
     }
 
     /// <summary>Null if nothing has changed, or the managers are too old.</summary>

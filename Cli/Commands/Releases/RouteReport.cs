@@ -19,10 +19,7 @@ internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
     public static string Line(RouteStatus status, IngressSpec? proxy)
     {
         var route = status.Route;
-        var scheme = route.PlainHttp ? "http" : "https";
-        var port = (route.PlainHttp ? proxy?.HttpPort : proxy?.HttpsPort) ?? 0;
-        var isDefault = port == 0 || port == (route.PlainHttp ? HttpPort : HttpsPort);
-        var url = $"{scheme}://{route.Host}{(isDefault ? "" : $":{port}")}{route.Path}";
+        var url = UrlOf(route, proxy);
         var certificate = status.Certificate is null ? "" : $" ({StateOf(status.Certificate)})";
         var destination = route.IsForwarded ? $"Route to {status.ServiceName}" : $"Redirect to {route.Redirect}";
         return $"{destination}: {url}{certificate}";
@@ -58,6 +55,39 @@ internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
         {
             StackReport.Warn(globals, [$"cannot list the routes: {globals.Manager.Describe(e)}"]);
         }
+    }
+
+    /// <summary>The URLs that lead to a service's tasks now. The final report names the others.</summary>
+    public async Task<List<string>> FindUrlsAsync(Service service, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var client = new Client(globals.Connect(result));
+            var list = await client.ListRoutesAsync(new ListRoutesRequest(), cancellationToken: cancellationToken);
+            if (!list.IngressEnabled)
+            {
+                return [];
+            }
+
+            var proxy = await FindProxyAsync(client, cancellationToken);
+            var served = list.Routes.Where(status => status.ServiceId == service.Id && IsServed(status));
+            return [.. served.Select(status => UrlOf(status.Route, proxy))];
+        }
+        catch (RpcException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return [];
+        }
+    }
+
+    private static bool IsServed(RouteStatus status) =>
+        status is { Backends.Count: > 0, Problems.Count: 0, Certificate: null or { NotAfter: not null } };
+
+    private static string UrlOf(ServiceRoute route, IngressSpec? proxy)
+    {
+        var scheme = route.PlainHttp ? "http" : "https";
+        var port = (route.PlainHttp ? proxy?.HttpPort : proxy?.HttpsPort) ?? 0;
+        var isDefault = port == 0 || port == (route.PlainHttp ? HttpPort : HttpsPort);
+        return $"{scheme}://{route.Host}{(isDefault ? "" : $":{port}")}{route.Path}";
     }
 
     private static async Task<IngressSpec?> FindProxyAsync(Client client, CancellationToken cancellationToken)

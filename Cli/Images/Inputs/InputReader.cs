@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Compose.Building;
 using SwarmOrleans.Contracts;
@@ -7,7 +8,7 @@ namespace SwarmOrleans.Cli.Images;
 /// <summary>Reads the inputs of builds from the checkout, each source once.</summary>
 internal sealed class InputReader
 {
-    private readonly Dictionary<InputSource, BuildInputs> _read = [];
+    private readonly ConcurrentDictionary<InputSource, BuildInputs> _read = [];
 
     /// <summary>The inputs of an image of which only the commit is known; null if that says nothing.</summary>
     public static async Task<BuildInputs?> InferAsync(

@@ -56,7 +56,8 @@ internal sealed partial class ParentImages(IReadOnlyList<ImageBuild> builds)
             arguments.GetValueOrDefault(variable.Groups["name"].Value, variable.Groups["default"].Value);
     }
 
-    private static string ReadDockerfile(ImageBuild build)
+    /// <summary>Empty if it cannot be read.</summary>
+    public static string ReadDockerfile(ImageBuild build)
     {
         try
         {

@@ -61,7 +61,7 @@ internal sealed record OutsideView(IPAddress[] Addresses, bool IsDirect)
         var lines = new List<string>();
         try
         {
-            using var output = new StreamReader(new SshStream(["-G", .. SshUrl.LoginOf(url)]));
+            using var output = new StreamReader(ProcessStream.Ssh(["-G", .. SshUrl.LoginOf(url)]));
             while (await output.ReadLineAsync(cancellationToken) is { } line)
             {
                 lines.Add(line);

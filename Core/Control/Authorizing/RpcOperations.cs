@@ -22,7 +22,7 @@ public static class RpcOperations
         (Operation.Read, Ours + "Explainer", "ExplainTask ExplainService"),
         (Operation.Read, Ours + "Grants", "ListGrants"),
         (Operation.Read, Ours + "Histories", "ListServiceEvents"),
-        (Operation.Read, Ours + "Images", "ListImages"),
+        (Operation.Read, Ours + "Images", "ListImages ListLayers"),
         (Operation.Read, Ours + "IngressControl", "GetIngress ListRoutes ListProxies"),
         (Operation.Read, Ours + "LocalVolumeControl", "ListLocalVolumes GetVolumeOperation"),
         (Operation.Read, Ours + "Notifications", "ListChannels"),

@@ -74,6 +74,7 @@ public static class DeployerRequests
         UpdateConfigRequest r => scope.Write(ObjectKind.Config, r.ConfigId),
         RemoveConfigRequest r => scope.Write(ObjectKind.Config, r.ConfigId),
         PushImageRequest r => DeployerImages.WriteDenial(scope.Stacks, r.Name),
+        ListLayersRequest r => DeployerImages.WriteDenial(scope.Stacks, r.Name),
         RemoveImageRequest r => DeployerImages.WriteDenial(scope.Stacks, ImageCatalog.NameIn(r.Reference)),
         ListSeededFilesRequest r => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
         ReseedVolumeRequest r => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),

@@ -32,6 +32,14 @@ public static class ImageManifest
     /// <summary>The first twelve digits, as Docker shows them.</summary>
     public static string Abbreviate(string digest) => IsDigest(digest) ? digest.Substring(Sha256.Length, 12) : digest;
 
+    /// <summary>The compression of a layer that begins with these four bytes.</summary>
+    public static ImageBlob.Types.Compression CompressionOf(ReadOnlySpan<byte> start) => start switch
+    {
+        [0x1f, 0x8b, ..] => ImageBlob.Types.Compression.Gzip,
+        [0x28, 0xb5, 0x2f, 0xfd, ..] => ImageBlob.Types.Compression.Zstd,
+        _ => ImageBlob.Types.Compression.None,
+    };
+
     private static string Descriptor(string type, ImageBlob blob) =>
         FormattableString.Invariant($$"""{"mediaType":"application/vnd.oci.image.{{type}}","digest":"{{blob.Digest}}","size":{{blob.Size}}}""");
 

@@ -10,7 +10,7 @@ namespace SwarmOrleans.Orchestration;
 internal sealed class ServiceJudge(Release release, ReleasedService entry, ReleasedSpec released, ServiceInput input)
 {
     // An agent needs this long to report that a changed route leads to a closed port.
-    private static readonly TimeSpan PortCheckTime = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan PortCheckTime = TimeSpan.FromSeconds(5);
 
     /// <summary>Another service waits for its completion.</summary>
     public bool IsMigration { get; init; }

@@ -48,6 +48,39 @@ public sealed class ImageCommandTests(DeployerWorld world) : IClassFixture<Deplo
     }
 
     [Fact]
+    public async Task SameConfig_KeepsItsDigest_WhateverTheCompression()
+    {
+        byte[][] layers = [Archives.Layer(22)];
+        await PushAsync(Archives.Legacy("same:1", layers));
+
+        var output = await PushAsync(Archives.Legacy("same:1", layers, isCompressed: true));
+
+        Assert.Contains("sent 0", output, StringComparison.Ordinal);
+        Assert.Single(world.View.ImagesNamed("same"));
+    }
+
+    [Fact]
+    public async Task CompressedLayer_IsFoundByItsDiffId_OnlyForItsStack_AndWhileItIsOnDisk()
+    {
+        var layer = Archives.Layer(23);
+        await PushAsync(Archives.Legacy("x:1", [layer], isCompressed: true), "--name found/web:1");
+        var stored = world.View.ImagesNamed("found/web").Single().Layers[0];
+
+        Assert.Equal([stored], await FindAsync("found/api", ImageManifest.DigestOf(layer)));
+        Assert.Empty(await FindAsync("other/api", ImageManifest.DigestOf(layer)));
+        Assert.Equal([stored], await FindAsync("other/api", stored.Digest));
+        File.Delete(Path.Combine(world.StateDirectory, "state", "images", "blobs", stored.Digest[7..]));
+        Assert.Empty(await FindAsync("found/api", stored.Digest));
+
+        async Task<IEnumerable<ImageBlob>> FindAsync(string name, string digest)
+        {
+            var request = new ListLayersRequest { Name = name, Digests = { digest } };
+            var response = await new ImagesClient(world.Admin).ListLayersAsync(request, cancellationToken: Stop);
+            return response.Layers.Values;
+        }
+    }
+
+    [Fact]
     public async Task CorruptLayer_IsRefused()
     {
         var layer = Archives.Layer(30);

@@ -47,15 +47,17 @@ internal static class ComposeBuildCommand
                 .Concat((result.GetValue(variables) ?? []).Select(variable => $"--build-arg={WithValue(variable)}"))
                 .ToList();
             var local = new LocalBuilds(globals, await FindNodesAsync(globals, result, cancellationToken));
-            foreach (var build in builds.Select(new ParentImages(project.Builds).Link).OrderBy(b => b.Parents.Count))
-            {
-                await local.BuildAsync(build, flags, cancellationToken);
-                await globals.Output.WriteLineAsync($"Built image {build.Image}");
-            }
-
+            var ordered = builds.Select(new ParentImages(project.Builds).Link).OrderBy(b => b.Parents.Count);
+            await local.ForEachAsync([.. ordered], BuildAsync, cancellationToken);
             foreach (var build in result.GetValue(push) ? builds : [])
             {
                 await PushAsync(globals, build, cancellationToken);
+            }
+
+            async Task BuildAsync(ImageBuild build, CancellationToken stop)
+            {
+                await local.BuildAsync(build, flags, stop);
+                await globals.Output.WriteLineAsync($"Built image {build.Image}");
             }
         });
         return command;

@@ -10,7 +10,9 @@ namespace SwarmOrleans.Cli.Commands.Projects;
 internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nodes)
 {
     private readonly BuildRecords _records = BuildRecords.OfUser();
+    private readonly SemaphoreSlim _parents = new(1);
     private ImageBuilder? _builder;
+    private bool _isConcurrent;
 
     public InputReader Inputs { get; private set; } = new();
 
@@ -32,6 +34,21 @@ internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nod
         }
     }
 
+    /// <summary>Runs the work on each image, which may call the methods below, in a <see cref="BuildQueue"/>.</summary>
+    public async Task ForEachAsync(
+        List<ImageBuild> builds, Func<ImageBuild, CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        if (builds.Count == 0)
+        {
+            return;
+        }
+
+        var limit = BuildQueue.ParseLimit(Environment.GetEnvironmentVariable(BuildQueue.LimitVariable));
+        _isConcurrent = builds.Count > 1 && limit > 1;
+        _builder = await ImageBuilder.CreateAsync(globals.Error, nodes, cancellationToken);
+        await new BuildQueue(limit, _builder.HasBuildx).RunAsync(builds, work, cancellationToken);
+    }
+
     /// <param name="build">As the files have it.</param>
     /// <param name="flags">Those of <c>compose build</c>; null for the build of a deployment.</param>
     /// <param name="cancellationToken">Stops the build.</param>
@@ -40,10 +57,19 @@ internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nod
     {
         foreach (var parent in build.Parents)
         {
-            if (!await IsCurrentAsync(parent, cancellationToken))
+            // Two builds may need the same parent.
+            await _parents.WaitAsync(cancellationToken);
+            try
             {
-                await globals.Error.WriteLineAsync($"Building {parent.Service}, which {build.Service} starts from");
-                await BuildAloneAsync(parent, flags: null, cancellationToken);
+                if (!await IsCurrentAsync(parent, cancellationToken))
+                {
+                    await globals.Error.WriteLineAsync($"Building {parent.Service}, which {build.Service} starts from");
+                    await BuildAloneAsync(parent, flags: null, cancellationToken);
+                }
+            }
+            finally
+            {
+                _parents.Release();
             }
         }
 
@@ -62,13 +88,13 @@ internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nod
     {
         var commit = await GitCommit.FindAsync(build.Context, cancellationToken);
         var before = await Inputs.ReadAsync(build, cancellationToken);
-        _builder ??= await ImageBuilder.CreateAsync(globals.Error, nodes, cancellationToken);
         var complete = BuildPlatform.WithDefault(build, PlatformOf(build)).With(flags ?? []);
-        var id = await _builder.BuildAsync(complete, cancellationToken);
+        var id = await _builder!.BuildAsync(complete, _isConcurrent, cancellationToken);
 
         // Of a file that has changed meanwhile, the builder may have read either version.
-        Inputs = new InputReader();
-        var after = await Inputs.ReadAsync(build, cancellationToken);
+        var reader = new InputReader();
+        var after = await reader.ReadAsync(build, cancellationToken);
+        Inputs = reader;
         if (after.Files != before.Files)
         {
             before.Files = "";
@@ -83,7 +109,6 @@ internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nod
     /// <summary>Lets a node's clean-up have an image that has reached the image store.</summary>
     public async Task ReleaseAsync(ImageBuild build, string id, CancellationToken cancellationToken)
     {
-        _builder ??= await ImageBuilder.CreateAsync(globals.Error, nodes, cancellationToken);
-        await _builder.ReleaseNamesAsync(build, id, cancellationToken);
+        await _builder!.ReleaseNamesAsync(build, id, cancellationToken);
     }
 }

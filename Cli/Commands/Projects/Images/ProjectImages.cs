@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Images;
@@ -14,7 +15,11 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
     // A dry run builds and pushes nothing, so it cannot know the digest.
     private static readonly string UnknownDigest = ImageManifest.Sha256 + new string('0', 64);
 
-    private readonly List<(string Image, BuildRecord Record, string Reference)> _requested = [];
+    private readonly ConcurrentBag<(string Image, BuildRecord Record, string Reference)> _requested = [];
+    private readonly ConcurrentDictionary<string, ProvidedImage> _provided = [];
+
+    // The images to push, each with the local build if there is one.
+    private readonly OrderedDictionary<ImageBuild, BuildRecord?> _pending = [];
     private ListNodesResponse? _nodes;
     private LocalBuilds? _builds;
 
@@ -44,7 +49,13 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         foreach (var given in needed)
         {
             var services = running.UsersOf(users[given.Image]);
-            var provided = await ProvideAsync(WithPolicy(given), running, services, request.DryRun, cancellationToken);
+            await SelectAsync(WithPolicy(given), running, services, request.DryRun, cancellationToken);
+        }
+
+        await ProvidePendingAsync(request.DryRun, cancellationToken);
+        foreach (var given in needed)
+        {
+            var provided = _provided.GetValueOrDefault(given.Image);
             var commit = provided?.Commit ?? "";
             if (provided is not null)
             {
@@ -154,8 +165,8 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         }
     }
 
-    /// <returns>Null if the nodes are to pull the image instead.</returns>
-    private async Task<ProvidedImage?> ProvideAsync(
+    // Keeps the deployed image, adds one to the pending ones, or leaves it to the nodes to pull.
+    private async Task SelectAsync(
         ImageBuild build,
         DeployedBuilds running,
         List<Service> users,
@@ -165,7 +176,8 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         _builds ??= new LocalBuilds(globals, await NodesAsync(cancellationToken));
         if (build.MustBuild(Rebuilds))
         {
-            return await PushAsync(_builds, build, local: null, isDryRun, cancellationToken);
+            _pending.Add(build, null);
+            return;
         }
 
         var platform = _builds.PlatformOf(build);
@@ -183,29 +195,44 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
                 var isCommitted = kept.Inputs?.Files == checkout.Files
                     && kept.Inputs.CommittedFiles != checkout.CommittedFiles
                     && checkout is { IsEdited: false, CommittedFiles.Length: > 0 };
-                return new ProvidedImage(kept.Reference, "", isCommitted ? checkout : kept.Inputs);
+                _provided[build.Image] = new ProvidedImage(kept.Reference, "", isCommitted ? checkout : kept.Inputs);
+                break;
             case ImageSource.Local:
-                return await PushAsync(_builds, build, selection.Local, isDryRun, cancellationToken);
+                _pending.Add(build, selection.Local);
+                break;
             case ImageSource.Build when !NeverBuilds:
-                return await PushAsync(_builds, build, local: null, isDryRun, cancellationToken);
+                _pending.Add(build, null);
+                break;
             case ImageSource.Build when build.IsNamed:
-                return null;
+                break;
             default:
                 var wanted = platform is null ? build.Service : $"{build.Service} for {platform}";
                 throw new CommandException($"--no-build: the local engine lacks the image of service {wanted}");
         }
     }
 
-    // Without a local image, it builds one.
-    private async Task<ProvidedImage> PushAsync(
-        LocalBuilds builds, ImageBuild build, BuildRecord? local, bool isDryRun, CancellationToken cancellationToken)
+    private async Task ProvidePendingAsync(bool isDryRun, CancellationToken cancellationToken)
     {
-        if (isDryRun)
+        if (!isDryRun && _builds is not null)
         {
-            var planned = await PlanAsync(build.Image, local?.Id, build.Target, cancellationToken);
-            return new ProvidedImage(planned, local?.Commit ?? "", local?.Inputs);
+            await _builds.ForEachAsync([.. _pending.Keys], PushAsync, cancellationToken);
+            return;
         }
 
+        foreach (var (build, local) in _pending)
+        {
+            var planned = await PlanAsync(build.Image, local?.Id, build.Target, cancellationToken);
+            _provided[build.Image] = new ProvidedImage(planned, local?.Commit ?? "", local?.Inputs);
+        }
+    }
+
+    // Without a local image, it builds one.
+    private async Task PushAsync(ImageBuild build, CancellationToken cancellationToken)
+    {
+        var builds = _builds!;
+        var local = _pending[build];
+        await using var engine = new EngineConnection();
+        engine.DialAhead();
         if (local is null)
         {
             await globals.Error.WriteLineAsync($"Building {build.Service}");
@@ -214,14 +241,14 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
 
         // By its ID, since another job on this engine may move the tag.
         var pusher = new ImagePusher(globals, result) { Expires = true };
-        var pushed = await pusher.PushLocalAsync(local.Id, local.Id, build.Target, cancellationToken);
+        var pushed = await pusher.PushLocalAsync(engine, local.Id, local.Id, build.Target, cancellationToken);
         await builds.ReleaseAsync(build, local.Id, cancellationToken);
         if (local.IsRequested)
         {
             _requested.Add((build.Image, local, pushed.Reference));
         }
 
-        return new ProvidedImage(pushed.Reference, local.Commit, local.Inputs);
+        _provided[build.Image] = new ProvidedImage(pushed.Reference, local.Commit, local.Inputs);
     }
 
     // The id is null for an image that would be built.

@@ -72,6 +72,30 @@ public sealed class ReleaseWaitTests : IDisposable
         Assert.Contains("rolling back: a task was not ready", _shown.ToString(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(TaskState.Running, UpdateStatus.Types.UpdateState.Updating, 1)]
+    [InlineData(TaskState.Starting, UpdateStatus.Types.UpdateState.Updating, 0)]
+    [InlineData(TaskState.Running, UpdateStatus.Types.UpdateState.RollbackStarted, 0)]
+    [InlineData(TaskState.Running, UpdateStatus.Types.UpdateState.Paused, 0)]
+    public void NewVersionThatServes_IsAnnouncedOnce_AndTheWaitGoesOn(
+        TaskState task, UpdateStatus.Types.UpdateState update, int notices)
+    {
+        Entry.Change = ReleasedService.Types.Change.Updated;
+        _service.UpdateStatus = new UpdateStatus { State = update };
+        _service.Spec.Update = new UpdateConfig { Monitor = new() { Seconds = 30 } };
+        _service.Spec.Routes.Add(new ServiceRoute { Host = "shop.test", TargetPort = 80 });
+        _task.Status.State = task;
+        _task.Status.Timestamp = Read()[0].Time;
+        _release.StartedAt = Read()[0].Time;
+
+        var wait = Wait(WaitGoal.Converged);
+        Advance(10);
+
+        const string Notice = "web is live at https://shop.test; watching it for 30s more";
+        Assert.Equal(notices, _shown.ToString().Split('\n').Count(line => line == Notice));
+        Assert.False(wait.IsCompleted);
+    }
+
     [Fact]
     public async Task DetachedWait_EndsWhileTheReleaseRuns()
     {
@@ -132,7 +156,10 @@ public sealed class ReleaseWaitTests : IDisposable
         {
             Goals = new Dictionary<string, WaitGoal> { ["web"] = goal },
             EndsIfUnplaced = goal == WaitGoal.Started,
-            Release = new ReleaseWatch(_release.Clone(), _ => Task.FromResult(_isGone ? null : _release.Clone())),
+            Release = new ReleaseWatch(_release.Clone(), _ => Task.FromResult(_isGone ? null : _release.Clone()))
+            {
+                Live = new LiveNotice((_, _) => Task.FromResult<List<string>>(["https://shop.test"])),
+            },
         };
         return wait.RunAsync(["web"], TestContext.Current.CancellationToken);
     }

@@ -3,27 +3,32 @@ using System.Diagnostics;
 
 namespace SwarmOrleans.Cli.Contexts;
 
-/// <summary>The standard input and output of the system's <c>ssh</c>. When it exits, its error output becomes the exception's message.</summary>
-internal sealed class SshStream : Stream
+/// <summary>A program's standard input and output. When it exits, its errors become the exception's message.</summary>
+internal sealed class ProcessStream : Stream
 {
-    private readonly Process _ssh;
+    private readonly string _program;
+    private readonly Process _process;
     private readonly Task<string> _errors;
 
-    public SshStream(string[] arguments)
+    public ProcessStream(string program, string[] arguments)
     {
+        _program = program;
+
         // Ctrl-C goes to the whole process group, and the connection has to stay up to pass it on.
-        var start = OperatingSystem.IsWindows() ? new ProcessStartInfo("ssh", arguments) : new ProcessStartInfo("/bin/sh", ["-c", "trap '' INT QUIT; exec ssh \"$@\"", "sh", .. arguments]);
+        var start = OperatingSystem.IsWindows()
+            ? new ProcessStartInfo(program, arguments)
+            : new ProcessStartInfo("/bin/sh", ["-c", "trap '' INT QUIT; exec \"$@\"", "sh", program, .. arguments]);
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         try
         {
-            _ssh = Process.Start(start)!;
+            _process = Process.Start(start)!;
         }
         catch (Win32Exception e)
         {
-            throw new IOException($"cannot run ssh: {e.Message}");
+            throw new IOException($"cannot run {program}: {e.Message}");
         }
 
-        _errors = _ssh.StandardError.ReadToEndAsync();
+        _errors = _process.StandardError.ReadToEndAsync();
     }
 
     public override bool CanRead => true;
@@ -36,15 +41,18 @@ internal sealed class SshStream : Stream
 
     public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
+    public static ProcessStream Ssh(string[] arguments) => new("ssh", arguments);
+
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        await _ssh.StandardOutput.BaseStream.ReadAsync(buffer, cancellationToken) is var count && (count > 0 || buffer.IsEmpty) ? count : throw await FailureAsync();
+        await _process.StandardOutput.BaseStream.ReadAsync(buffer, cancellationToken) is var count
+            && (count > 0 || buffer.IsEmpty) ? count : throw await FailureAsync();
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         try
         {
-            await _ssh.StandardInput.BaseStream.WriteAsync(buffer, cancellationToken);
-            await _ssh.StandardInput.BaseStream.FlushAsync(cancellationToken);
+            await _process.StandardInput.BaseStream.WriteAsync(buffer, cancellationToken);
+            await _process.StandardInput.BaseStream.FlushAsync(cancellationToken);
         }
         catch (IOException)
         {
@@ -66,11 +74,14 @@ internal sealed class SshStream : Stream
 
     protected override void Dispose(bool disposing)
     {
-        _ssh.Kill();
+        _process.Kill();
         base.Dispose(disposing);
     }
 
     // A ControlPersist master can keep the error output open.
     private async Task<IOException> FailureAsync() =>
-        new(await Task.WhenAny(_errors, Task.Delay(TimeSpan.FromSeconds(2))) == _errors && (await _errors).Trim() is { Length: > 0 } text ? text.ReplaceLineEndings("\n") : "ssh closed the connection");
+        new(await Task.WhenAny(_errors, Task.Delay(TimeSpan.FromSeconds(2))) == _errors
+            && (await _errors).Trim() is { Length: > 0 } text
+                ? text.ReplaceLineEndings("\n")
+                : $"{_program} closed the connection");
 }
