@@ -35,6 +35,7 @@ public sealed class RaftLog : IConsensusLog
     private readonly MemberChanges _changes;
     private readonly PartsAgreement _parts;
     private readonly ReplicationTrigger _trigger;
+    private readonly CommitNotice _notice;
     private readonly FailureDetector? _detector;
     private readonly RaftListener _listener;
     private readonly DiskStallMonitor _disk;
@@ -52,6 +53,7 @@ public sealed class RaftLog : IConsensusLog
         _leadership = new LeadershipTracker(_cluster, _wal, options.Address.ToString(), _logger);
         _trigger = new ReplicationTrigger(_cluster, _logger);
         wal.Continue = _trigger.Request;
+        _notice = new CommitNotice(_trigger.Request, TimeProvider.System);
         _barrier = new BarrierCoalescer(new ReadIndex(_cluster, _wal).FindAsync);
         _changes = new MemberChanges(_cluster, _leadership, peers, () => _wal.AppliedIndex);
         _parts = new PartsAgreement(() => Members, peers, options.Address.ToString(), TimeSpan.FromMilliseconds(options.ElectionTimeoutMs));
@@ -190,6 +192,7 @@ public sealed class RaftLog : IConsensusLog
         }
 
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(leading, cancellationToken);
+        _notice.Appending();
         try
         {
             await _cluster.ReplicateAsync(new BinaryLogEntry { Content = entry, Term = term - LeadershipTracker.FirstTerm }, linked.Token);
@@ -202,7 +205,7 @@ public sealed class RaftLog : IConsensusLog
         }
 
         // Followers learn of the commit with the next request; do not let them wait for a heartbeat.
-        _trigger.Request();
+        _notice.Committed();
     }
 
     /// <inheritdoc />
@@ -266,6 +269,7 @@ public sealed class RaftLog : IConsensusLog
         await _cluster.StopAsync(CancellationToken.None);
         await _running.ContinueWith(_ => { }, TaskScheduler.Default);
         _leadership.Dispose();
+        _notice.Dispose();
         await _cluster.DisposeAsync();
         _guard.TrySave();
         await _wal.DisposeAsync();

@@ -60,6 +60,11 @@ public interface ISwarmStore
     /// A slow reader never slows a writer: when the ring has moved on, the enumeration throws <see cref="CompactedException"/>.
     /// </summary>
     IAsyncEnumerable<ChangeBatch> WatchAsync(ulong? afterVersion, CancellationToken cancellationToken);
+
+    /// <summary>The same, but it may leave out batches with none of these kinds, which spares a wake-up.</summary>
+    IAsyncEnumerable<ChangeBatch> WatchAsync(
+        ulong afterVersion, IReadOnlyList<ObjectKind>? kinds, CancellationToken cancellationToken) =>
+        WatchAsync(afterVersion, cancellationToken);
 }
 
 /// <summary>One task's state as its node reported it.</summary>

@@ -142,6 +142,11 @@ public sealed class SwarmStore : ISwarmStore, ILogConsumer, IAsyncDisposable
         _ring.ReadAsync(afterVersion ?? Current.Version, cancellationToken);
 
     /// <inheritdoc />
+    public IAsyncEnumerable<ChangeBatch> WatchAsync(
+        ulong afterVersion, IReadOnlyList<ObjectKind>? kinds, CancellationToken cancellationToken) =>
+        _ring.ReadAsync(afterVersion, kinds, cancellationToken);
+
+    /// <inheritdoc />
     public void Apply(long index, long term, ReadOnlySequence<byte> entry)
     {
         if (index <= _state.Index)

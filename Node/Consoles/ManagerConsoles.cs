@@ -20,6 +20,9 @@ internal sealed class ManagerConsoles(
     TimeProvider time,
     ILoggerFactory loggers) : IAsyncDisposable
 {
+    private static readonly ObjectKind[] Kinds =
+        [ObjectKind.IngressConfig, ObjectKind.HostCertificate, ObjectKind.Manager];
+
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
     private readonly AsyncSignal _changed = new();
@@ -40,7 +43,7 @@ internal sealed class ManagerConsoles(
         }
 
         _running = LoopGroup.RunAsync(
-            _life.Token, stop => store.FollowAsync(_ => _changed.Set(), Observe, stop), ReconcileAsync);
+            _life.Token, stop => store.FollowAsync(_ => _changed.Set(), Observe, stop, Kinds), ReconcileAsync);
     }
 
     public async ValueTask DisposeAsync()

@@ -9,11 +9,14 @@ namespace SwarmOrleans.Silo.ClusterVolumes;
 /// <summary>Queues the cluster volumes that wait for their plugin's controller (CSI-3).</summary>
 public sealed class ClusterVolumeLoop(ISwarmStore store, ICsiPlugins plugins, TimeProvider time, ILogger logger) : ILeaderLoop
 {
+    private static readonly ObjectKind[] Kinds = [ObjectKind.Volume];
+
     /// <inheritdoc />
     public Task RunAsync(long term, CancellationToken cancellationToken)
     {
         var queue = new VolumeQueue(new ClusterVolumeReconciler(store, plugins, term, logger).ReconcileAsync, time);
-        return LoopGroup.RunAsync(cancellationToken, queue.RunAsync, token => store.FollowAsync(Begin, Handle, token));
+        return LoopGroup.RunAsync(
+            cancellationToken, queue.RunAsync, token => store.FollowAsync(Begin, Handle, token, Kinds));
 
         void Begin(StoreView view)
         {

@@ -12,7 +12,8 @@ public sealed class VolumeEnforcerLoop(ISwarmStore store, TimeProvider time) : I
     public Task RunAsync(long term, CancellationToken cancellationToken) => store.FollowAsync(
         view => EnforceAsync(view, [.. view.All<Volume>()], term, cancellationToken),
         batch => EnforceAsync(batch.View, [.. batch.Changes.Where(IsNewlyDrained).Select(c => (Volume)c.New!)], term, cancellationToken),
-        cancellationToken);
+        cancellationToken,
+        ObjectKind.Volume);
 
     private static bool IsNewlyDrained(StoreChange change) =>
         change.Kind == ObjectKind.Volume && change.New is Volume now && VolumeEnforcer.IsDrained(now) && (change.Old is not Volume old || !VolumeEnforcer.IsDrained(old));

@@ -11,12 +11,14 @@ namespace SwarmOrleans.Silo.Encrypting;
 internal sealed class TrafficLoop(ISwarmStore store, INodeStreams streams, TimeProvider time) : ILeaderLoop
 {
     private const int MaxConcurrency = 64;
+    private static readonly ObjectKind[] Kinds = [ObjectKind.Cluster];
+
 
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
     public Task RunAsync(long term, CancellationToken cancellationToken) => store.FollowAsync(
-        _ => SwitchAsync(term, cancellationToken), _ => SwitchAsync(term, cancellationToken), cancellationToken);
+        _ => SwitchAsync(term, cancellationToken), _ => SwitchAsync(term, cancellationToken), cancellationToken, Kinds);
 
     private async Task SwitchAsync(long term, CancellationToken cancellationToken)
     {

@@ -96,7 +96,8 @@ internal sealed class ManagerAddresses(ISwarmStore store, ManagerOptions options
                 options.Security.Paths.Update(PeersOf(store.Current));
             }
         },
-        cancellationToken);
+        cancellationToken,
+        ObjectKind.Manager);
 
     private async Task PublishAsync(CancellationToken cancellationToken)
     {

@@ -41,7 +41,8 @@ public sealed class PeerConnections(ISwarmStore store)
                 Check();
             }
         },
-        cancellationToken);
+        cancellationToken,
+        ObjectKind.Node, ObjectKind.Manager);
 
     // Without a leader much is let through that is not else.
     private async Task FollowLeadersAsync(CancellationToken cancellationToken)

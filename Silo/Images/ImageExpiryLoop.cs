@@ -9,6 +9,8 @@ namespace SwarmOrleans.Silo.Images;
 /// <summary>On the leader, records when the use of a stored image begins and ends, and removes expired ones.</summary>
 internal sealed partial class ImageExpiryLoop(ISwarmStore store, TimeProvider time, ILogger<ImageExpiryLoop> logger)
 {
+    private static readonly ObjectKind[] Kinds = [ObjectKind.Service];
+
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     private readonly ILogger _logger = logger;
@@ -18,7 +20,7 @@ internal sealed partial class ImageExpiryLoop(ISwarmStore store, TimeProvider ti
     private readonly ConcurrentDictionary<string, StoredImage> _used = new(StringComparer.Ordinal);
 
     public Task RunAsync(CancellationToken cancellationToken) => LoopGroup.RunAsync(
-        cancellationToken, stop => store.FollowAsync(_ => _deployed.Set(), Observe, stop), KeepAsync);
+        cancellationToken, stop => store.FollowAsync(_ => _deployed.Set(), Observe, stop, Kinds), KeepAsync);
 
     public async Task StepAsync(CancellationToken cancellationToken)
     {

@@ -64,7 +64,8 @@ internal sealed partial class ImageUpkeep(
                 _changed.Set();
             }
         },
-        cancellationToken);
+        cancellationToken,
+        ObjectKind.StoredImage);
 
     private async Task KeepAsync(CancellationToken cancellationToken)
     {

@@ -12,6 +12,9 @@ namespace SwarmOrleans.Silo.Ingress;
 internal sealed class RouteCertificateLoop(ISwarmStore store, IProxyStatuses proxies, Func<AcmeSpec, HttpMessageHandler> handlerFor, TimeProvider time, ILogger logger) : ILeaderLoop
 {
     private const int MaxOrders = 4, BatchSize = 100;
+    private static readonly ObjectKind[] Kinds =
+        [ObjectKind.IngressConfig, ObjectKind.HostCertificate, ObjectKind.Service];
+
 
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(250), MaxInterval = TimeSpan.FromHours(1);
 
@@ -19,7 +22,9 @@ internal sealed class RouteCertificateLoop(ISwarmStore store, IProxyStatuses pro
     private readonly Dictionary<string, Task> _orders = [];
 
     public Task RunAsync(long term, CancellationToken cancellationToken) => LoopGroup.RunAsync(
-        cancellationToken, stop => store.FollowAsync(_ => _changed.Set(), Observe, stop), stop => ReconcileAsync(term, stop));
+        cancellationToken,
+        stop => store.FollowAsync(_ => _changed.Set(), Observe, stop, Kinds),
+        stop => ReconcileAsync(term, stop));
 
     private static IEnumerable<HostCertificate> Wanted(StoreView view, DateTimeOffset now) =>
         from host in RouteQueries.TlsHosts(view)

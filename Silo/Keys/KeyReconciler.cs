@@ -28,7 +28,8 @@ internal sealed partial class KeyReconciler(
                 await store.FollowAsync(
                     _ => KeepAsync(cancellationToken),
                     batch => batch.Changes.Any(c => c.Kind == ObjectKind.Cluster) ? KeepAsync(cancellationToken) : Task.CompletedTask,
-                    cancellationToken);
+                    cancellationToken,
+                    ObjectKind.Cluster);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidOperationException or UnknownKeyException)
             {

@@ -42,7 +42,8 @@ internal sealed class CopyArbiter(
                 }
             }
         },
-        cancellationToken);
+        cancellationToken,
+        ObjectKind.VolumeCopy);
 
     // Only a copy with ancestors can win.
     private void Consider(VolumeCopy copy)

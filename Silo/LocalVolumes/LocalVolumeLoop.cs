@@ -26,7 +26,8 @@ public sealed class LocalVolumeLoop(
             batch => batch.Changes.Any(c => c is { Kind: ObjectKind.VolumeOperation, Action: ChangeAction.Create } || IsNodeRemoval(c))
                 ? HandleAsync(batch.View, batch.Changes.Where(IsNodeRemoval).SelectMany(c => batch.View.LocalVolumes.CopiesOn(c.Id)), stop)
                 : Task.CompletedTask,
-            stop);
+            stop,
+            ObjectKind.VolumeOperation, ObjectKind.Node);
 
         async Task HandleAsync(StoreView view, IEnumerable<IStoreObject> orphans, CancellationToken stop)
         {

@@ -65,7 +65,8 @@ public sealed partial class RoleManagerLoop(
                 changed.Set();
             }
         },
-        cancellationToken);
+        cancellationToken,
+        ObjectKind.Node, ObjectKind.Manager);
 
     private static bool IsOfInterest(StoreChange change) => change.Kind switch
     {

@@ -32,7 +32,8 @@ public sealed class NetworkReaperLoop(ISwarmStore store) : ILeaderLoop
                     ? ReapAsync(batch.View, leaving, term, cancellationToken)
                     : Task.CompletedTask;
             },
-            cancellationToken);
+            cancellationToken,
+            ObjectKind.Network, ObjectKind.Service, ObjectKind.Task);
     }
 
     // What is in use after all when it is applied stays until the next change.

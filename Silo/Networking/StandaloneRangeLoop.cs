@@ -13,7 +13,8 @@ public sealed class StandaloneRangeLoop(ISwarmStore store, IIdSource ids, TimePr
     public Task RunAsync(long term, CancellationToken cancellationToken) => store.FollowAsync(
         _ => ReconcileAsync(term, cancellationToken),
         batch => batch.Changes.Any(IsRelevant) ? ReconcileAsync(term, cancellationToken) : Task.CompletedTask,
-        cancellationToken);
+        cancellationToken,
+        ObjectKind.Network, ObjectKind.Cluster, ObjectKind.Node, ObjectKind.Task);
 
     private bool IsRelevant(StoreChange change) => change.Kind switch
     {

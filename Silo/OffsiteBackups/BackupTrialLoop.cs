@@ -10,6 +10,9 @@ namespace SwarmOrleans.Silo.OffsiteBackups;
 internal sealed class BackupTrialLoop(ISwarmStore store, BackupVerifier verifier, TimeProvider time) : ILeaderLoop
 {
     private const int MaxHours = 12;
+    private static readonly ObjectKind[] Kinds =
+        [ObjectKind.BackupTarget, ObjectKind.BackupRecord, ObjectKind.VolumeRestore, ObjectKind.Recovery];
+
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(250);
@@ -18,7 +21,7 @@ internal sealed class BackupTrialLoop(ISwarmStore store, BackupVerifier verifier
 
     public Task RunAsync(long term, CancellationToken cancellationToken) => LoopGroup.RunAsync(
         cancellationToken,
-        stop => store.FollowAsync(_ => _changed.Set(), Observe, stop),
+        stop => store.FollowAsync(_ => _changed.Set(), Observe, stop, Kinds),
         stop => ScheduleAsync(new RowWrites(store, time, term), stop));
 
     private static BackupTarget? TargetIn(StoreView view) =>

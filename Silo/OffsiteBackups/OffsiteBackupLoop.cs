@@ -16,6 +16,8 @@ internal sealed partial class OffsiteBackupLoop(
     TimeProvider time,
     ILogger<OffsiteBackupLoop> logger) : ILeaderLoop
 {
+    private static readonly ObjectKind[] Kinds = [ObjectKind.BackupTarget, ObjectKind.BackupRecord];
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(100);
 
@@ -25,7 +27,7 @@ internal sealed partial class OffsiteBackupLoop(
 
     public Task RunAsync(long term, CancellationToken cancellationToken) => LoopGroup.RunAsync(
         cancellationToken,
-        stop => store.FollowAsync(_ => _changed.Set(), Observe, stop),
+        stop => store.FollowAsync(_ => _changed.Set(), Observe, stop, Kinds),
         stop => ScheduleAsync(term, stop));
 
     private static BackupTarget? TargetIn(StoreView view) =>

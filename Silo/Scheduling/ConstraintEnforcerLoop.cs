@@ -27,7 +27,8 @@ public sealed class ConstraintEnforcerLoop(ISwarmStore store, TimeProvider time)
                 }
             }
         },
-        cancellationToken);
+        cancellationToken,
+        ObjectKind.Node);
 
     private static bool Matters(Node? old, Node node) =>
         old is null || !Equals(old.Spec, node.Spec) || old.Role != node.Role || !Equals(old.Description, node.Description) || old.Status?.Addr != node.Status?.Addr;

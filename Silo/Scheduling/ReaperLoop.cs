@@ -12,7 +12,8 @@ public sealed class ReaperLoop(ISwarmStore store) : ILeaderLoop
     public Task RunAsync(long term, CancellationToken cancellationToken) => store.FollowAsync(
         view => ReapAsync(view.Tasks.WithoutService(), term, cancellationToken),
         batch => ReapAsync(batch.Changes.Where(c => c.Kind == ObjectKind.Task).Select(c => c.New).OfType<SwarmTask>(), term, cancellationToken),
-        cancellationToken);
+        cancellationToken,
+        ObjectKind.Task);
 
     private async Task ReapAsync(IEnumerable<SwarmTask> tasks, long term, CancellationToken cancellationToken)
     {

@@ -127,6 +127,11 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
     /// <inheritdoc />
     public IAsyncEnumerable<ChangeBatch> WatchAsync(ulong? afterVersion, CancellationToken cancellationToken) => store.WatchAsync(afterVersion, cancellationToken);
 
+    /// <inheritdoc />
+    public IAsyncEnumerable<ChangeBatch> WatchAsync(
+        ulong afterVersion, IReadOnlyList<ObjectKind>? kinds, CancellationToken cancellationToken) =>
+        store.WatchAsync(afterVersion, kinds, cancellationToken);
+
     private static bool IsLed(LeadershipState leadership) => leadership is { IsLeader: true } or { LeaderAddress: not null };
 
     // A manager that starts gets as long as an election before it serves a half-read log as a stale state.

@@ -1,3 +1,5 @@
+using SwarmOrleans.Contracts;
+
 namespace SwarmOrleans.Store;
 
 /// <summary>Follows the changes of a store.</summary>
@@ -8,8 +10,13 @@ public static class ChangeFeed
     /// <param name="begin">Looks at everything.</param>
     /// <param name="handle">Looks at what has changed.</param>
     /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="kinds">If any are given, batches without them may be left out.</param>
     public static async Task FollowAsync(
-        this ISwarmStore store, Func<StoreView, Task> begin, Func<ChangeBatch, Task> handle, CancellationToken cancellationToken)
+        this ISwarmStore store,
+        Func<StoreView, Task> begin,
+        Func<ChangeBatch, Task> handle,
+        CancellationToken cancellationToken,
+        params ObjectKind[] kinds)
     {
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(begin);
@@ -19,7 +26,8 @@ public static class ChangeFeed
             try
             {
                 var version = await BeginAsync(store.Current, begin);
-                await foreach (var batch in store.WatchAsync(version, cancellationToken))
+                var wanted = kinds.Length == 0 ? null : kinds;
+                await foreach (var batch in store.WatchAsync(version, wanted, cancellationToken))
                 {
                     await handle(batch);
                 }
@@ -36,9 +44,15 @@ public static class ChangeFeed
     /// <param name="begin">Looks at everything.</param>
     /// <param name="handle">Looks at what has changed.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    public static Task FollowAsync(this ISwarmStore store, Action<StoreView> begin, Action<ChangeBatch> handle, CancellationToken cancellationToken)
+    /// <param name="kinds">If any are given, batches without them may be left out.</param>
+    public static Task FollowAsync(
+        this ISwarmStore store,
+        Action<StoreView> begin,
+        Action<ChangeBatch> handle,
+        CancellationToken cancellationToken,
+        params ObjectKind[] kinds)
     {
-        return store.FollowAsync(Begin, Handle, cancellationToken);
+        return store.FollowAsync(Begin, Handle, cancellationToken, kinds);
 
         Task Begin(StoreView view)
         {

@@ -14,23 +14,23 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
 {
     private const int MaxTaken = 64;
     private const int Capacity = 1 << 15;
+    private const ulong AllKinds = ulong.MaxValue;
 
     // Batch number n, counted from the start of the process, is at n % Capacity.
     private readonly Stored?[] _batches = new Stored?[Capacity];
     private readonly Lock _lock = new();
+    private readonly List<Sleeper> _sleepers = [];
     private long _firstPosition;
     private long _endPosition;
     private ulong _floor;
     private int _changes;
     private long _bytes;
     private ITimer? _trimTimer;
-    private TaskCompletionSource _signal = New();
 
     /// <summary>Appends the changes that led to <paramref name="version"/> and wakes the readers.</summary>
     public void Append(ulong version, IReadOnlyList<StoreChange> changes)
     {
         var batch = Measure(version, changes);
-        TaskCompletionSource signal;
         lock (_lock)
         {
             if (_endPosition - _firstPosition == Capacity)
@@ -39,6 +39,7 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
             }
 
             Add(batch);
+            Wake(batch.Kinds);
             var maxChanges = Math.Max(minChanges, current().Count<SwarmTask>());
             while ((_changes > maxChanges || IsOverBudget()) && _endPosition - _firstPosition > 1)
             {
@@ -46,11 +47,7 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
             }
 
             ScheduleTrim();
-            signal = _signal;
-            _signal = New();
         }
-
-        signal.TrySetResult();
     }
 
     /// <summary>
@@ -58,7 +55,6 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
     /// </summary>
     public void Reset(ulong version, IReadOnlyList<StoreChange>? difference)
     {
-        TaskCompletionSource signal;
         lock (_lock)
         {
             while (_endPosition > _firstPosition)
@@ -66,6 +62,7 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
                 Drop();
             }
 
+            Wake(AllKinds);
             _floor = version;
             if (difference is null)
             {
@@ -76,23 +73,25 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
                 Add(Measure(version, difference));
                 ScheduleTrim();
             }
-
-            signal = _signal;
-            _signal = New();
         }
-
-        signal.TrySetResult();
     }
 
-    public async IAsyncEnumerable<ChangeBatch> ReadAsync(ulong after, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public IAsyncEnumerable<ChangeBatch> ReadAsync(ulong after, CancellationToken cancellationToken) =>
+        ReadAsync(after, kinds: null, cancellationToken);
+
+    /// <summary>While the reader waits, only a batch with one of the kinds wakes it. Null means all kinds.</summary>
+    public async IAsyncEnumerable<ChangeBatch> ReadAsync(
+        ulong after, IReadOnlyList<ObjectKind>? kinds, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        var sleeper = new Sleeper(kinds is null ? AllKinds : MaskOf(kinds));
+        using var cancelling = cancellationToken.Register(() => Cancel(sleeper));
         var position = Locate(after);
         var taken = new List<Stored>(MaxTaken);
         var version = after;
         while (true)
         {
             taken.Clear();
-            var signal = Take(position, version, taken);
+            var signal = Take(position, version, taken, sleeper);
             position += taken.Count;
             foreach (var batch in taken)
             {
@@ -104,14 +103,52 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
                 }
             }
 
-            if (taken.Count == 0)
+            if (signal is not null)
             {
-                await signal.OrCancelledAsync(cancellationToken);
+                await signal;
+                position = sleeper.Position;
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    // Beyond 64 kinds, two would share a bit, which only costs wake-ups.
+    private static ulong MaskOf(IEnumerable<ObjectKind> kinds)
+    {
+        var mask = 0UL;
+        foreach (var kind in kinds)
+        {
+            mask |= 1UL << (int)kind;
+        }
+
+        return mask;
+    }
+
+    private void Wake(ulong kinds)
+    {
+        foreach (var sleeper in _sleepers)
+        {
+            if (sleeper.Kinds == AllKinds || (sleeper.Kinds & kinds) != 0)
+            {
+                sleeper.Signal!.SetResult();
             }
             else
             {
-                cancellationToken.ThrowIfCancellationRequested();
+                sleeper.Position = _endPosition;
             }
+        }
+
+        _sleepers.RemoveAll(sleeper => sleeper.Signal!.Task.IsCompleted);
+    }
+
+    private void Cancel(Sleeper sleeper)
+    {
+        lock (_lock)
+        {
+            sleeper.IsCancelled = true;
+            _sleepers.Remove(sleeper);
+            sleeper.Signal?.TrySetResult();
         }
     }
 
@@ -135,7 +172,8 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
         }
     }
 
-    private Task Take(long position, ulong version, List<Stored> taken)
+    // Returns what to wait for, if there is nothing to take.
+    private Task? Take(long position, ulong version, List<Stored> taken, Sleeper sleeper)
     {
         lock (_lock)
         {
@@ -149,7 +187,15 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
                 taken.Add(At(position));
             }
 
-            return _signal.Task;
+            if (taken.Count > 0 || sleeper.IsCancelled)
+            {
+                return null;
+            }
+
+            sleeper.Position = position;
+            sleeper.Signal = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _sleepers.Add(sleeper);
+            return sleeper.Signal.Task;
         }
     }
 
@@ -201,7 +247,19 @@ internal sealed class WatchRing(int minChanges, Func<StoreView> current, TimePro
         _floor = batch.Version;
     }
 
-    private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private sealed record Stored(ulong Version, IReadOnlyList<StoreChange> Changes, long Bytes, long AddedAt)
+    {
+        public ulong Kinds { get; } = MaskOf(Changes.Select(change => change.Kind));
+    }
 
-    private sealed record Stored(ulong Version, IReadOnlyList<StoreChange> Changes, long Bytes, long AddedAt);
+    private sealed class Sleeper(ulong kinds)
+    {
+        public ulong Kinds => kinds;
+
+        public long Position { get; set; }
+
+        public bool IsCancelled { get; set; }
+
+        public TaskCompletionSource? Signal { get; set; }
+    }
 }

@@ -29,7 +29,7 @@ internal sealed partial class RestoreLoop(
 
     public Task RunAsync(long term, CancellationToken cancellationToken) => LoopGroup.RunAsync(
         cancellationToken,
-        stop => store.FollowAsync(_ => _changed.Set(), Observe, stop),
+        stop => store.FollowAsync(_ => _changed.Set(), Observe, stop, ObjectKind.VolumeRestore, ObjectKind.Recovery),
         stop => RestoreAsync(term, stop));
 
     private static Job JobOf(VolumeRestore row) => new(row.Id, row.Progress?.Sequence ?? 0);

@@ -99,6 +99,31 @@ public sealed class WatchTests
     }
 
     [Fact]
+    public async Task ReaderOfOneKind_SleepsThroughMoreThanTheRingHolds_AndKeepsNoView()
+    {
+        await using var test = TestStore.Create();
+        await using var all = test.Store.WatchAsync(test.Store.Current.Version, Stop).GetAsyncEnumerator(Stop);
+        await test.CreateAsync(new Config { Id = "c", Spec = new() { Annotations = new() { Name = "c" } } });
+        Assert.True(await all.MoveNextAsync());
+        var ring = new WatchRing(10, () => new StoreView(0, TableSet.Empty));
+        ring.Append(1, all.Current.Changes);
+        await using var reader = ring.ReadAsync(0, [ObjectKind.Config], Stop).GetAsyncEnumerator(Stop);
+        Assert.True(await reader.MoveNextAsync());
+
+        var next = reader.MoveNextAsync();
+        for (var version = 2ul; version < 100; version++)
+        {
+            ring.Append(version, Changes(2));
+        }
+
+        var kept = reader.Current;
+        ring.Append(100, all.Current.Changes);
+        Assert.True(await next);
+        Assert.Equal(100ul, reader.Current.Version);
+        Assert.Equal(default, kept);
+    }
+
+    [Fact]
     public async Task Conflict_IsNoChange()
     {
         await using var test = TestStore.Create();
