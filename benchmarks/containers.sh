@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Real containers on three hosts: SwarmOrleans, then Docker's swarm mode on the same engines, both through the docker CLI. As root; see tests/networks/hosts.sh.
-#   [SWARMD=artifacts/packages/linux-x64/swarmd] [OTHER_SWARMD=PATH] benchmarks/containers.sh [ROUNDS]
-# OTHER_SWARMD is measured as a further side, on new hosts. A ratio compares the rounds with the same number.
+#   [SWARMD=artifacts/packages/linux-x64/swarmd] [ONLY_OURS=1] benchmarks/containers.sh [ROUNDS]
+# A ratio compares the rounds with the same number.
 # shellcheck source-path=SCRIPTDIR disable=SC2317 # timed calls the functions.
 set -euo pipefail
 export LAB=${LAB:-/tmp/swarm-containers}
@@ -122,9 +122,9 @@ compare() {
 use_lab > /dev/null
 measure ours "$lab/swarm0.socket"
 
-if [ -n "${OTHER_SWARMD:-}" ]; then
-  { lab_down; SWARMD=$OTHER_SWARMD lab_up; } > /dev/null
-  measure other "$lab/swarm0.socket"
+if [ -n "${ONLY_OURS:-}" ]; then
+  for row in "${!results[@]}"; do echo "${row#ours.} ${results[$row]}"; done
+  exit
 fi
 
 for host in 0 1 2; do
@@ -138,4 +138,3 @@ for host in 1 2; do engine "$host" swarm join --token "$(engine 0 swarm join-tok
 measure stock "$lab/engine0/socket"
 
 compare stock 'swarm mode'
-[ -z "${OTHER_SWARMD:-}" ] || compare other OTHER_SWARMD

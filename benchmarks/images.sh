@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # From the start of a push until a task runs on another host: the image store with three managers, beside Debian's docker-registry on one of them.
 # Each round has a new layer of random bytes. As root; see tests/images/client.sh.
-#   [STORE=containerd] benchmarks/images.sh [ROUNDS] [MEGABYTES]
+#   [STORE=containerd] [ONLY_OURS=1] benchmarks/images.sh [ROUNDS] [MEGABYTES]
 # shellcheck source-path=SCRIPTDIR disable=SC2317 # timed calls the functions.
 set -euo pipefail
 export LAB=${LAB:-/tmp/swarm-image-benchmark}
@@ -17,6 +17,7 @@ peer() { engine "$user" push -q "$1" > /dev/null; run "$1"; }
 
 timed() { # SIDE IMAGE MEBIBYTES
   local begin
+  [[ $1 = store || -z ${ONLY_OURS:-} ]] || return 0
   make_random "$2" "$3"
   sync
   begin=$(date +%s%3N)
@@ -44,5 +45,7 @@ for round in $(seq "$rounds"); do
   timed store "bench:$round" $mebibytes
 done
 echo "peak memory in MiB after $size MB: swarmctl $(($(cat "$lab/client-kib") / 1024)), managers $(peak 0) $(peak 1) $(peak 2)"
-echo "milliseconds: image store $(xargs < "$lab/store.$mebibytes"), registry $(xargs < "$lab/peer.$mebibytes")"
+echo "milliseconds: image store $(xargs < "$lab/store.$mebibytes")"
+[ -z "${ONLY_OURS:-}" ] || exit 0
+echo "milliseconds: registry $(xargs < "$lab/peer.$mebibytes")"
 awk -v ours="$(median store.$mebibytes)" -v theirs="$(median peer.$mebibytes)" 'BEGIN { printf "ratio of the medians: %.2f\n", ours / theirs }'

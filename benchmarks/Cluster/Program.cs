@@ -1,7 +1,9 @@
 using System.CommandLine;
+using SwarmOrleans.Benchmarks.ClusterLoad.Comparing;
 using SwarmOrleans.Benchmarks.ClusterLoad.Footprint;
 using SwarmOrleans.Benchmarks.ClusterLoad.Loads;
 using SwarmOrleans.Benchmarks.ClusterLoad.Outages;
+using SwarmOrleans.Benchmarks.ClusterLoad.Releases;
 using SwarmOrleans.Benchmarks.ClusterLoad.Reporting;
 using SwarmOrleans.Benchmarks.ClusterLoad.Sessions;
 using SwarmOrleans.Lab;
@@ -42,6 +44,16 @@ var cores = new Option<double[]>("--cores")
 var releases = new Option<int>("--releases") { Description = "releases of the site", DefaultValueFactory = _ => 64 };
 var backups = new Option<int>("--backups") { Description = "backups among them", DefaultValueFactory = _ => 20 };
 var encrypts = new Option<bool>("--encrypt-traffic") { Description = "turn that cluster setting on" };
+var containerd = new Option<bool>("--containerd") { Description = "the laptop has the containerd image store" };
+var baseSize = new Option<int>("--base") { Description = "MiB of the base layer", DefaultValueFactory = _ => 300 };
+var noPeer = new Option<bool>("--no-peer") { Description = "do not measure Docker" };
+var baseline = new Option<string>("--earlier") { Description = "the earlier package's swarmd", Required = true };
+var commit = new Option<string>("--commit") { Description = "the earlier package's commit", Required = true };
+var only = new Option<string[]>("--only") { Description = "what to run", AllowMultipleArgumentsPerToken = true };
+only.AcceptOnlyFromAmong([.. Workload.All.Select(workload => workload.Name)]);
+Option[] compareOptions = [swarmd, baseline, commit, only, rounds];
+Option[] releaseOptions = [swarmd, containerd, baseSize, noPeer, rounds];
+Option[] storeOptions = [clients, noPlaintext, rounds, seconds, disk, swarmd];
 Option[] deployOptions = [managers, agents, tasks, rounds, disk, swarmd];
 Option[] outageOptions = [rounds, swarmd, encrypts];
 Option[] powerOnOptions = [swarmd, earlier, cores, rounds];
@@ -52,17 +64,31 @@ output.AcceptOnlyFromAmong("table", "json");
 
 return await new RootCommand("Load programs: each starts what it measures, prints figures beside its peers', and takes everything down.")
 {
-    Load("store", "writes of three managers beside etcd's", [clients, noPlaintext, rounds, seconds, disk], (given, report) =>
-        StoreLoad.RunAsync(
+    Load("compare", "two packages, as root; see benchmarks/compare.sh", compareOptions, (given, report) =>
+        new Comparison(
+            new(given.GetValue(swarmd) ?? BuiltPrograms.Swarmd, "HEAD"),
+            new(given.GetValue(baseline)!, given.GetValue(commit)!),
+            report).RunAsync(given.GetValue(only) ?? [], given.GetValue(rounds))),
+    Load("release", "from a changed file to its page, beside Docker, as root", releaseOptions, (given, report) =>
+        new ReleaseLoad(report)
+        {
+            Swarmd = given.GetValue(swarmd) ?? BuiltPrograms.Swarmd,
+            IsContainerd = given.GetValue(containerd),
+            BaseMebibytes = given.GetValue(baseSize),
+            HasPeer = !given.GetValue(noPeer),
+        }.RunAsync(given.GetValue(rounds))),
+    Load("store", "writes of three managers beside etcd's", storeOptions, (given, report) =>
+        new StoreLoad(given.GetValue(swarmd)).RunAsync(
             given.GetValue(clients)!, given.GetValue(noPlaintext), given.GetValue(rounds), given.GetValue(seconds), given.GetValue(disk)!, report)),
     Load("deploy", "from the create of a service to its tasks RUNNING", deployOptions, (given, report) =>
         DeployLoad.RunAsync(
             given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds),
             given.GetValue(disk)!,
             given.GetValue(swarmd), report)),
-    Load("update", "a rolling update, one task at a time", [managers, agents, tasks, rounds, disk], (given, report) =>
+    Load("update", "a rolling update, one task at a time", deployOptions, (given, report) =>
         UpdateLoad.RunAsync(
-            given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds), given.GetValue(disk)!, report)),
+            given.GetValue(managers), given.GetValue(agents), given.GetValue(tasks), given.GetValue(rounds),
+            given.GetValue(disk)!, given.GetValue(swarmd), report)),
     Load("scheduler", "decisions of the scheduler, alone and into a store", [nodes, tasks, rounds, serviceTasks, constraints, preferences, withStore], (given, report) =>
         SchedulerLoad.RunAsync(
             new SchedulerSamples(

@@ -19,4 +19,11 @@ public static class BuiltPrograms
         var own = new DirectoryInfo(AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar));
         return Path.Combine(own.Parent!.Parent!.FullName, project, own.Name, name);
     }
+
+    /// <summary>The client that was packaged with a daemon; this build's if there is none.</summary>
+    public static string SwarmctlOf(string swarmd)
+    {
+        var packaged = Path.Combine(Path.GetDirectoryName(swarmd)!, "swarmctl");
+        return File.Exists(packaged) ? packaged : Swarmctl;
+    }
 }

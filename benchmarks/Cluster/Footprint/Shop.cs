@@ -36,15 +36,7 @@ internal sealed class Shop(TestLab lab, Product product) : IAsyncDisposable
 
     private bool IsSwarmMode { get; init; }
 
-    // Each build gets the client that it was released with.
-    private string Swarmctl
-    {
-        get
-        {
-            var packaged = Path.Combine(Path.GetDirectoryName(product.Swarmd)!, "swarmctl");
-            return File.Exists(packaged) ? packaged : BuiltPrograms.Swarmctl;
-        }
-    }
+    private string Swarmctl => BuiltPrograms.SwarmctlOf(product.Swarmd!);
 
     /// <summary>Builds and deploys an image with a new layer, and waits until it is served.</summary>
     public async Task ReleaseAsync()

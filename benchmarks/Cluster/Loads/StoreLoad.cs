@@ -10,14 +10,15 @@ using ControlClient = SwarmOrleans.Contracts.Control.ControlClient;
 namespace SwarmOrleans.Benchmarks.ClusterLoad.Loads;
 
 /// <summary>Writes of 300-byte objects to three managers and to three members of etcd, in turns, by one loader.</summary>
-internal static class StoreLoad
+internal sealed class StoreLoad(string? swarmd)
 {
     private const int Connections = 8;
     private const int ObjectBytes = 300;
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan CompilationTime = TimeSpan.FromSeconds(20);
 
-    public static async Task RunAsync(int[] concurrency, bool skipPlaintext, int rounds, double seconds, string disk, Report report)
+    public async Task RunAsync(
+        int[] concurrency, bool skipPlaintext, int rounds, double seconds, string disk, Report report)
     {
         await CompareAsync(concurrency, isSecure: true, rounds, seconds, disk, report);
         if (!skipPlaintext)
@@ -28,10 +29,11 @@ internal static class StoreLoad
         await LoneCommitAsync(seconds, disk, report);
     }
 
-    private static async Task CompareAsync(int[] concurrency, bool isSecure, int rounds, double seconds, string disk, Report report)
+    private async Task CompareAsync(
+        int[] concurrency, bool isSecure, int rounds, double seconds, string disk, Report report)
     {
         using var directories = new LoadDirectories(disk);
-        await using var managers = await ManagerProcesses.StartAsync(3, directories.Disk);
+        await using var managers = await ManagerProcesses.StartAsync(3, directories.Disk, swarmd: swarmd);
         await using var etcd = await EtcdProcesses.StartAsync(directories.Disk, isSecure);
         var leader = await managers.LeaderAsync();
         using var ours = new Target(
@@ -71,10 +73,10 @@ internal static class StoreLoad
     }
 
     // Where the time of a lone commit goes: each probe does all that the one before does, and one thing more.
-    private static async Task LoneCommitAsync(double seconds, string disk, Report report)
+    private async Task LoneCommitAsync(double seconds, string disk, Report report)
     {
         using var directories = new LoadDirectories(disk);
-        await using var managers = await ManagerProcesses.StartAsync(3, directories.Disk);
+        await using var managers = await ManagerProcesses.StartAsync(3, directories.Disk, swarmd: swarmd);
         var leader = await managers.LeaderAsync();
         GrpcChannel[] channel = [managers.Open(managers.Addresses[leader])];
         using var write = new Target(channel, CreateConfigAsync);

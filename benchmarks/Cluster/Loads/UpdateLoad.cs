@@ -15,10 +15,11 @@ namespace SwarmOrleans.Benchmarks.ClusterLoad.Loads;
 /// </summary>
 internal static class UpdateLoad
 {
-    public static async Task RunAsync(int managerCount, int agentCount, int tasks, int rounds, string disk, Report report)
+    public static async Task RunAsync(
+        int managerCount, int agentCount, int tasks, int rounds, string disk, string? swarmd, Report report)
     {
         using var directories = new LoadDirectories(disk);
-        await using var managers = await ManagerProcesses.StartAsync(managerCount, directories.Disk);
+        await using var managers = await ManagerProcesses.StartAsync(managerCount, directories.Disk, swarmd: swarmd);
         await LoadServices.DrainManagersAsync(managers);
         await using var fleet = await AgentFleet.StartAsync(managers, agentCount, directories.Memory);
         using var channel = managers.Open(managers.Addresses[await managers.LeaderAsync()]);

@@ -29,6 +29,9 @@ internal static class OutageLoad
             report.Set(group.Key, failed);
         }
 
+        var allFailed = sides[0].Sum(result => result.Calls.Count(call => call.HasFailed));
+        report.Set("failedByName", FailedByName(sides[0]));
+        report.Set("failedByOtherPaths", allFailed - FailedByName(sides[0]));
         var ratio = (double)FailedByName(sides[0]) / FailedByName(sides[1]);
         report.Line($"{OutageSite.RoundRobin}: {ratio:F2} times the failed calls of {Theirs}");
     }
