@@ -63,7 +63,7 @@ public sealed class ImageCommandTests(DeployerWorld world) : IClassFixture<Deplo
     public async Task CompressedLayer_IsFoundByItsDiffId_OnlyForItsStack_AndWhileItIsOnDisk()
     {
         var layer = Archives.Layer(23);
-        await PushAsync(Archives.Legacy("x:1", [layer], isCompressed: true), "--name found/web:1");
+        await PushAsync(Archives.Legacy("found/web:1", [layer], isCompressed: true));
         var stored = world.View.ImagesNamed("found/web").Single().Layers[0];
 
         Assert.Equal([stored], await FindAsync("found/api", ImageManifest.DigestOf(layer)));
