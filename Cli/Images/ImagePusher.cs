@@ -20,6 +20,7 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
     private const int BrotliWindow = 18;
 
     private readonly ImagesClient _client = new(globals.Connect(result));
+    private readonly PushProgress _progress = new(globals, TimeProvider.System);
 
     /// <summary>The platform to take from an image; null if the image must have only one.</summary>
     public ImagePlatform? Platform { get; init; } = ImagePlatform.OfEngine;
@@ -99,7 +100,6 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
     /// <exception cref="InvalidDataException">A layer does not match its digest.</exception>
     public async Task<PushImageResponse> PushAsync(ImageArchive archive, SwarmImage target, CancellationToken cancellationToken)
     {
-        var progress = new PushProgress(globals, TimeProvider.System);
         for (var attempt = 1; ; attempt++)
         {
             try
@@ -108,10 +108,10 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
                 var prepared = await _client.PreparePushAsync(request, cancellationToken: cancellationToken);
                 foreach (var upload in prepared.Uploads)
                 {
-                    await UploadAsync(archive, upload, prepared.PartSize, progress, cancellationToken);
+                    await UploadAsync(archive, upload, prepared.PartSize, _progress, cancellationToken);
                 }
 
-                return await CommitAsync(request, progress.Sent, cancellationToken);
+                return await CommitAsync(request, _progress.Sent, cancellationToken);
             }
             catch (RpcException e) when (e.StatusCode is StatusCode.NotFound or StatusCode.DataLoss && attempt < Attempts)
             {
@@ -161,7 +161,7 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
 
         try
         {
-            return await CommitAsync(known, sent: 0, cancellationToken);
+            return await CommitAsync(known, _progress.Sent, cancellationToken);
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {

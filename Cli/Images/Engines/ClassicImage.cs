@@ -74,8 +74,8 @@ internal sealed class ClassicImage(EngineConnection engine, ClassicLayout layout
     private async Task CopyAsync(List<int> layers, Stream target, CancellationToken cancellationToken)
     {
         // Not cancelled: only the response names the container that is to be removed.
-        var created = await engine.CallAsync(
-            HttpMethod.Post, "containers/create", ContainerOf(layers), CancellationToken.None);
+        var path = $"containers/create?name={Root}-{Guid.NewGuid():N}";
+        var created = await engine.CallAsync(HttpMethod.Post, path, ContainerOf(layers), CancellationToken.None);
         var id = (string?)created["Id"];
         try
         {

@@ -124,7 +124,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
         ("BackupControl", _) => CallerRole.Operator,
         ("RestoreControl", "GetRestore") => CallerRole.ReadOnly,
         ("RestoreControl", _) => CallerRole.Operator,
-        ("Images", var name) => name == "ListImages" ? CallerRole.ReadOnly : CallerRole.Operator,
+        ("Images", var name) => name is "ListImages" or "ListLayers" ? CallerRole.ReadOnly : CallerRole.Operator,
         (_, "ReportLocalVolumes" or "AdmitTask" or "IdentifyContainers" or "ReportUsage") => CallerRole.Administrator,
         ("Control" or "Explainer" or "Histories" or "LocalVolumeControl", var name) =>
             ((string[])["Get", "List", "Explain"]).Any(verb => name.StartsWith(verb, StringComparison.Ordinal)) ? CallerRole.ReadOnly : CallerRole.Operator,
