@@ -80,7 +80,7 @@ internal sealed class ClassicImage(EngineConnection engine, ClassicLayout layout
         try
         {
             await using var archive = await engine.GetAsync($"containers/{id}/archive?path=/{Root}", cancellationToken);
-            await archive.CopyToAsync(target, BufferBytes,  cancellationToken);
+            await archive.CopyToAsync(target, BufferBytes, cancellationToken);
         }
         finally
         {
