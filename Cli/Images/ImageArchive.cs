@@ -56,7 +56,11 @@ internal sealed class ImageArchive
     public bool Has(ImageBlob blob) => _files.ContainsKey(blob.Digest);
 
     public void Read(ImageBlob blob, long position, Span<byte> buffer) =>
-        _tar.Read(_files.GetValueOrDefault(blob.Digest) ?? throw new InvalidDataException("the managers have lost one of its layers meanwhile"), position, buffer);
+        _tar.Read(
+            _files.GetValueOrDefault(blob.Digest)
+                ?? throw new InvalidDataException("the managers have lost one of its layers meanwhile"),
+            position,
+            buffer);
 
     private static List<Entry> Named(List<Entry> all, string? name)
     {

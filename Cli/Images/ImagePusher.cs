@@ -108,10 +108,10 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
                 var prepared = await _client.PreparePushAsync(request, cancellationToken: cancellationToken);
                 foreach (var upload in prepared.Uploads)
                 {
-                    await UploadAsync(archive, upload, prepared.PartSize, _progress, cancellationToken);
+                    await UploadAsync(archive, upload, prepared.PartSize, cancellationToken);
                 }
 
-                return await CommitAsync(request, _progress.Sent, cancellationToken);
+                return await CommitAsync(request, cancellationToken);
             }
             catch (RpcException e) when (e.StatusCode is StatusCode.NotFound or StatusCode.DataLoss && attempt < Attempts)
             {
@@ -161,7 +161,7 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
 
         try
         {
-            return await CommitAsync(known, _progress.Sent, cancellationToken);
+            return await CommitAsync(known, cancellationToken);
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {
@@ -213,8 +213,9 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
         return known is null ? null : RequestOf(known, tag);
     }
 
-    private async Task<PushImageResponse> CommitAsync(PushImageRequest request, long sent, CancellationToken cancellationToken)
+    private async Task<PushImageResponse> CommitAsync(PushImageRequest request, CancellationToken cancellationToken)
     {
+        var sent = _progress.Sent;
         request.Expires = Expires;
         var response = await _client.PushImageAsync(request, cancellationToken: cancellationToken);
         await globals.Error.WriteLineAsync($"Pushed {request.Name}:{request.Tag}: sent {Text.Size(sent)} of {Text.Size(request.Blobs.Sum(blob => blob.Size))}");
@@ -222,11 +223,12 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
         return response;
     }
 
-    private async Task UploadAsync(ImageArchive archive, PreparePushResponse.Types.Upload upload, int partSize, PushProgress progress, CancellationToken cancellationToken)
+    private async Task UploadAsync(
+        ImageArchive archive, PreparePushResponse.Types.Upload upload, int partSize, CancellationToken cancellationToken)
     {
         var blob = upload.Blob;
         var parts = Enumerable.Range(0, upload.Written.Length).Where(part => upload.Written[part] == 0).ToList();
-        progress.Begin(blob, blob.Size - parts.Sum(part => (long)LengthOf(part)));
+        _progress.Begin(blob, blob.Size - parts.Sum(part => (long)LengthOf(part)));
         await Parallel.ForEachAsync(parts, new ParallelOptions { MaxDegreeOfParallelism = ConcurrentParts, CancellationToken = cancellationToken }, async (part, stop) =>
         {
             using var buffer = MemoryPool<byte>.Shared.Rent(2 * partSize);
@@ -236,7 +238,7 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
             var isCompressed = blob.Compression == ImageBlob.Types.Compression.None && BrotliEncoder.TryCompress(data.Span, packed.Span, out length, BrotliQuality, BrotliWindow);
             var request = new WriteBlobRequest { Blob = blob, Part = part, IsCompressed = isCompressed, Data = UnsafeByteOperations.UnsafeWrap(isCompressed ? packed[..length] : data) };
             await _client.WriteBlobAsync(request, cancellationToken: stop);
-            progress.Advance(blob, data.Length);
+            _progress.Advance(blob, data.Length);
         });
         try
         {
@@ -247,7 +249,7 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
             throw new InvalidDataException($"it is corrupt: {e.Status.Detail}", e);
         }
 
-        progress.End(blob);
+        _progress.End(blob);
 
         int LengthOf(int part) => (int)Math.Min(partSize, blob.Size - ((long)part * partSize));
     }
