@@ -29,7 +29,9 @@ internal sealed class LiveNotice(Func<Service, CancellationToken, Task<List<stri
         }
 
         var urls = service.Spec.Routes.Count > 0 ? await findUrls(service, cancellationToken) : [];
-        var state = urls.Count > 0 ? $"is live at {string.Join(", ", urls)}" : "runs the new version";
+        var state = urls.Count > 0
+            ? $"is live: requests to {string.Join(", ", urls)} go to the new version"
+            : "runs the new version";
         var watch = remaining > TimeSpan.Zero ? $"; watching it for {Math.Ceiling(remaining.TotalSeconds)}s more" : "";
         return $"{entry.Name} {state}{watch}";
     }

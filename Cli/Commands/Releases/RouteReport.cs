@@ -46,9 +46,17 @@ internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
             }
 
             var proxy = await FindProxyAsync(client, cancellationToken);
-            foreach (var route in list.Routes.Where(route => ids.Contains(route.ServiceId)))
+            var routes = list.Routes.Where(route => ids.Contains(route.ServiceId)).ToList();
+            foreach (var route in routes)
             {
                 await output.WriteLineAsync(Line(route, proxy));
+            }
+
+            if (response.Release is { } release)
+            {
+                var warnings = await FailedRequests.FindAsync(
+                    globals.Connect(result), release, routes, TimeProvider.System, cancellationToken);
+                StackReport.Warn(globals, warnings);
             }
         }
         catch (RpcException e)

@@ -91,7 +91,8 @@ public sealed class ReleaseWaitTests : IDisposable
         var wait = Wait(WaitGoal.Converged);
         Advance(10);
 
-        const string Notice = "web is live at https://shop.test; watching it for 30s more";
+        const string Notice =
+            "web is live: requests to https://shop.test go to the new version; watching it for 30s more";
         Assert.Equal(notices, _shown.ToString().Split('\n').Count(line => line == Notice));
         Assert.False(wait.IsCompleted);
     }
