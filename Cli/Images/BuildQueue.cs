@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.ExceptionServices;
 using System.Text.RegularExpressions;
 using SwarmOrleans.Compose.Building;
+using SwarmOrleans.Compose.Projects;
 
 namespace SwarmOrleans.Cli.Images;
 
@@ -10,7 +11,6 @@ namespace SwarmOrleans.Cli.Images;
 /// <param name="hasBuildx">False for the classic builder.</param>
 internal sealed partial class BuildQueue(int limit, bool hasBuildx)
 {
-    public const string LimitVariable = "COMPOSE_PARALLEL_LIMIT";
     private const int DefaultLimit = 4;
 
     /// <summary>As in Compose, a number below 1 means no limit.</summary>
@@ -23,7 +23,7 @@ internal sealed partial class BuildQueue(int limit, bool hasBuildx)
 
         if (!int.TryParse(text, CultureInfo.InvariantCulture, out var number))
         {
-            throw new InvalidValueException(LimitVariable, text, "must be an integer");
+            throw new InvalidValueException(ProjectReader.ParallelLimitVariable, text, "must be an integer");
         }
 
         return number > 0 ? number : int.MaxValue;

@@ -5,14 +5,15 @@ namespace SwarmOrleans.Cli.Images;
 
 /// <summary>Builds images in the local engine. If that is a node's, it hands them over to its clean-up.</summary>
 /// <param name="progress">Gets the output of builds, and warnings.</param>
+/// <param name="engine">The local engine.</param>
 /// <param name="isOnNode">Whether the engine is a node's.</param>
 /// <param name="hasBuildx">False for the classic builder.</param>
-internal sealed class ImageBuilder(TextWriter progress, bool isOnNode, bool hasBuildx)
+internal sealed class ImageBuilder(TextWriter progress, EngineConnection engine, bool isOnNode, bool hasBuildx)
 {
     public bool HasBuildx => hasBuildx;
 
     public static async Task<ImageBuilder> CreateAsync(
-        TextWriter progress, IReadOnlyList<Node> nodes, CancellationToken cancellationToken)
+        TextWriter progress, EngineConnection engine, IReadOnlyList<Node> nodes, CancellationToken cancellationToken)
     {
         var hasBuildx = LocalDocker.HasBuildxAsync(cancellationToken);
         var engines = nodes.Select(node => node.Description?.CleanedEngineId).Where(id => id?.Length > 0).ToList();
@@ -21,14 +22,14 @@ internal sealed class ImageBuilder(TextWriter progress, bool isOnNode, bool hasB
         var managers = nodes.Where(node => node.Role == NodeRole.Manager);
         var isOnNode = engines.Count > 0
             && NodeCapabilities.ImageExpiry.UnsupportedError(managers) is null
-            && engines.Contains(await LocalDocker.TryGetEngineIdAsync(cancellationToken));
-        return new ImageBuilder(progress, isOnNode, await hasBuildx);
+            && engines.Contains(await LocalDocker.TryGetEngineIdAsync(engine, cancellationToken));
+        return new ImageBuilder(progress, engine, isOnNode, await hasBuildx);
     }
 
     /// <returns>The image's ID.</returns>
     public async Task<string> BuildAsync(ImageBuild build, bool isConcurrent, CancellationToken cancellationToken)
     {
-        var docker = new LocalDocker(progress) { IsConcurrent = isConcurrent };
+        var docker = new LocalDocker(progress, engine) { IsConcurrent = isConcurrent };
         if (!isOnNode)
         {
             return await docker.BuildAsync(build, hasBuildx, _ => Task.CompletedTask, cancellationToken);

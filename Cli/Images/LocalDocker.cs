@@ -8,7 +8,8 @@ namespace SwarmOrleans.Cli.Images;
 
 /// <summary>The user's <c>docker</c> command, with its own context, builder and credentials.</summary>
 /// <param name="progress">Gets the standard output of builds.</param>
-internal sealed class LocalDocker(TextWriter progress)
+/// <param name="engine">Answers sooner than another command would start.</param>
+internal sealed class LocalDocker(TextWriter progress, EngineConnection engine)
 {
     /// <summary>Other builds run at the same time, so each line of output names its service.</summary>
     public bool IsConcurrent { get; init; }
@@ -96,8 +97,14 @@ internal sealed class LocalDocker(TextWriter progress)
         (await RunAsync(["info", "--format={{.DriverStatus}}"], ReadTextAsync, cancellationToken)).Output.Contains("io.containerd.snapshotter", StringComparison.Ordinal);
 
     /// <summary>Null if the engine does not answer.</summary>
-    public static async Task<string?> TryGetEngineIdAsync(CancellationToken cancellationToken)
+    public static async Task<string?> TryGetEngineIdAsync(EngineConnection engine, CancellationToken cancellationToken)
     {
+        // The command also starts every plugin.
+        if (await engine.TryReadAsync("info", "ID", cancellationToken) is { } id)
+        {
+            return id;
+        }
+
         var (isOk, output, _) = await RunAsync(["info", "--format={{.ID}}"], ReadTextAsync, cancellationToken);
         return isOk ? output.Trim() : null;
     }
@@ -138,9 +145,11 @@ internal sealed class LocalDocker(TextWriter progress)
             // The tag comes last, since another job on this engine may have moved it.
             foreach (var name in command.ReadIds().Append(build.Image))
             {
-                if (await TryInspectAsync(name, cancellationToken) is { } image)
+                var id = await engine.TryReadAsync($"images/{name}/json", "Id", cancellationToken)
+                    ?? (await TryInspectAsync(name, cancellationToken))?.Id;
+                if (id is not null)
                 {
-                    return image.Id;
+                    return id;
                 }
             }
 
@@ -196,8 +205,11 @@ internal sealed class LocalDocker(TextWriter progress)
             return false;
         }
 
-        var (isOk, version, _) = await RunAsync(["buildx", "version"], ReadTextAsync, cancellationToken);
-        return isOk && version.Contains("buildx", StringComparison.Ordinal);
+        return await BuildxCache.OfUser().WorksAsync(async () =>
+        {
+            var (isOk, version, _) = await RunAsync(["buildx", "version"], ReadTextAsync, cancellationToken);
+            return isOk && version.Contains("buildx", StringComparison.Ordinal);
+        });
     }
 
     private static async Task WriteAsync(StreamWriter input, string? text)

@@ -86,7 +86,7 @@ internal sealed class ProjectDeployment(
             await AddStartsAsync(request, revivals, cancellationToken);
         }
 
-        await options.Images.PinAsync(project.Builds, request, deployed, cancellationToken);
+        await options.Images.PinAsync(project, request, deployed, cancellationToken);
         var wait = new MigrationWait(globals, result, project.Name) { Limit = options.MigrationTimeout };
         var waits = !request.DryRun && !options.InterruptsMigrations;
         request.WaitsForMigrations = waits && managersAdmit;

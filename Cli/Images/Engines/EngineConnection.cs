@@ -78,6 +78,19 @@ internal sealed class EngineConnection : IAsyncDisposable
         }
     }
 
+    /// <summary>One field of an object; null if the engine refuses, or cannot be reached this way.</summary>
+    public async Task<string?> TryReadAsync(string path, string field, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (string?)(await CallAsync(HttpMethod.Get, path, body: null, cancellationToken))[field];
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
     public async Task<Stream> GetAsync(string path, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, path);

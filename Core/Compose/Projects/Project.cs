@@ -16,6 +16,9 @@ internal sealed record Project(string Name, string Directory, StackMap Model, St
     /// <summary>The images that the enabled services build.</summary>
     public IReadOnlyList<Building.ImageBuild> Builds { get; init; } = [];
 
+    /// <summary>The value of <see cref="ProjectReader.ParallelLimitVariable"/>, which .env can set too.</summary>
+    public string? ParallelLimit { get; init; }
+
     /// <summary>The sources of the writable bind mounts of the services that are not enabled.</summary>
     public IReadOnlyList<string> DisabledWrites { get; init; } = [];
 

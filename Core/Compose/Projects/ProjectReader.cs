@@ -11,6 +11,7 @@ namespace SwarmOrleans.Compose.Projects;
 internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
 {
     public const string NameVariable = "COMPOSE_PROJECT_NAME";
+    public const string ParallelLimitVariable = "COMPOSE_PARALLEL_LIMIT";
 
     /// <summary>The project directory in the output of <c>compose config</c>, which may be saved elsewhere.</summary>
     public const string DirectoryKey = "x-project-directory";
@@ -57,6 +58,7 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
             Builds = source.HasLegacyNames ? builds.ConvertAll(build => build.WithLegacyName(name)) : builds,
             DisabledWrites = [.. disabled.SelectMany(WritableSourcesOf)],
             FirstFile = source.Contents[0].File,
+            ParallelLimit = source.ValueOf(ParallelLimitVariable),
         };
 
         string? ValueOf(string variable) => variable == NameVariable ? name : source.ValueOf(variable);

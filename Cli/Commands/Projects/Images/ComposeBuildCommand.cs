@@ -48,7 +48,7 @@ internal static class ComposeBuildCommand
                 .ToList();
             var local = new LocalBuilds(globals, await FindNodesAsync(globals, result, cancellationToken));
             var ordered = builds.Select(new ParentImages(project.Builds).Link).OrderBy(b => b.Parents.Count);
-            await local.ForEachAsync([.. ordered], BuildAsync, cancellationToken);
+            await local.ForEachAsync([.. ordered], project.ParallelLimit, BuildAsync, cancellationToken);
             foreach (var build in result.GetValue(push) ? builds : [])
             {
                 await PushAsync(globals, build, cancellationToken);

@@ -36,16 +36,20 @@ internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nod
 
     /// <summary>Runs the work on each image, which may call the methods below, in a <see cref="BuildQueue"/>.</summary>
     public async Task ForEachAsync(
-        List<ImageBuild> builds, Func<ImageBuild, CancellationToken, Task> work, CancellationToken cancellationToken)
+        List<ImageBuild> builds,
+        string? parallelLimit,
+        Func<ImageBuild, CancellationToken, Task> work,
+        CancellationToken cancellationToken)
     {
         if (builds.Count == 0)
         {
             return;
         }
 
-        var limit = BuildQueue.ParseLimit(Environment.GetEnvironmentVariable(BuildQueue.LimitVariable));
+        var limit = BuildQueue.ParseLimit(parallelLimit);
         _isConcurrent = builds.Count > 1 && limit > 1;
-        _builder = await ImageBuilder.CreateAsync(globals.Error, nodes, cancellationToken);
+        await using var engine = new EngineConnection();
+        _builder = await ImageBuilder.CreateAsync(globals.Error, engine, nodes, cancellationToken);
         await new BuildQueue(limit, _builder.HasBuildx).RunAsync(builds, work, cancellationToken);
     }
 

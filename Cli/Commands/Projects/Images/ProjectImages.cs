@@ -4,6 +4,7 @@ using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Images;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Compose.Building;
+using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Contracts;
 using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
 
@@ -34,11 +35,12 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
 
     /// <summary>A service without a build of its own gets the image that another one builds under its name.</summary>
     public async Task PinAsync(
-        IReadOnlyList<ImageBuild> builds,
+        Project project,
         DeployStackRequest request,
         IReadOnlyList<ServiceState> deployed,
         CancellationToken cancellationToken)
     {
+        var builds = project.Builds;
         var specs = request.Services.Append(request.OneOffService).OfType<ServiceSpec>().ToList();
         var users = specs.ToLookup(spec => spec.Task.Container.Image, StringComparer.Ordinal);
         var needed = builds.Where(build => users.Contains(build.Image)).DistinctBy(build => build.Image).ToList();
@@ -52,7 +54,7 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
             await SelectAsync(WithPolicy(given), running, services, request.DryRun, cancellationToken);
         }
 
-        await ProvidePendingAsync(request.DryRun, cancellationToken);
+        await ProvidePendingAsync(project, request.DryRun, cancellationToken);
         foreach (var given in needed)
         {
             var provided = _provided.GetValueOrDefault(given.Image);
@@ -211,11 +213,11 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         }
     }
 
-    private async Task ProvidePendingAsync(bool isDryRun, CancellationToken cancellationToken)
+    private async Task ProvidePendingAsync(Project project, bool isDryRun, CancellationToken cancellationToken)
     {
         if (!isDryRun && _builds is not null)
         {
-            await _builds.ForEachAsync([.. _pending.Keys], PushAsync, cancellationToken);
+            await _builds.ForEachAsync([.. _pending.Keys], project.ParallelLimit, PushAsync, cancellationToken);
             return;
         }
 
