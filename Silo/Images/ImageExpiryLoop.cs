@@ -2,12 +2,14 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Images;
 
 /// <summary>On the leader, records when the use of a stored image begins and ends, and removes expired ones.</summary>
 internal sealed partial class ImageExpiryLoop(ISwarmStore store, TimeProvider time, ILogger<ImageExpiryLoop> logger)
+    : ILeaderLoop
 {
     private static readonly ObjectKind[] Kinds = [ObjectKind.Service];
 
@@ -19,19 +21,21 @@ internal sealed partial class ImageExpiryLoop(ISwarmStore store, TimeProvider ti
     // A service can come and go between two steps.
     private readonly ConcurrentDictionary<string, StoredImage> _used = new(StringComparer.Ordinal);
 
-    public Task RunAsync(CancellationToken cancellationToken) => LoopGroup.RunAsync(
-        cancellationToken, stop => store.FollowAsync(_ => _deployed.Set(), Observe, stop, Kinds), KeepAsync);
+    public Task RunAsync(long term, CancellationToken cancellationToken) => LoopGroup.RunAsync(
+        cancellationToken,
+        stop => store.FollowAsync(_ => _deployed.Set(), Observe, stop, Kinds),
+        stop => KeepAsync(term, stop));
 
-    public async Task StepAsync(CancellationToken cancellationToken)
+    public async Task StepAsync(long term, CancellationToken cancellationToken)
     {
-        if (!store.Leadership.IsLeader || store.Current.Count<StoredImage>() == 0)
+        if (store.Current.Count<StoredImage>() == 0)
         {
             _used.Clear();
             return;
         }
 
-        var catalog = new ImageCatalog(store, time);
-        foreach (var entry in _used)
+        var catalog = new ImageCatalog(store, time) { Term = term };
+        foreach (var entry in _used.ToArray().OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
             await catalog.RecordUseAsync(entry.Value, cancellationToken);
             _used.TryRemove(entry);
@@ -68,14 +72,15 @@ internal sealed partial class ImageExpiryLoop(ISwarmStore store, TimeProvider ti
         }
     }
 
-    private async Task KeepAsync(CancellationToken cancellationToken)
+    private async Task KeepAsync(long term, CancellationToken cancellationToken)
     {
         while (true)
         {
             await _deployed.WaitAsync(Interval, time, cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
             try
             {
-                await StepAsync(cancellationToken);
+                await StepAsync(term, cancellationToken);
             }
             catch (Exception e) when (!cancellationToken.IsCancellationRequested)
             {

@@ -29,8 +29,7 @@ internal static class ImageServices
         services.AddRpc<ImageService>(LargestRequest);
         services.AddRpc<ImageTransferService>(LargestRequest);
         services.AddBackground(KeepBlobsAsync);
-        services.AddBackground((s, stop) =>
-            new ImageExpiryLoop(s.Serving(), s.Time(), s.Logger<ImageExpiryLoop>()).RunAsync(stop));
+        services.AddLeaderLoop((store, s) => new ImageExpiryLoop(store, s.Time(), s.Logger<ImageExpiryLoop>()));
     }
 
     private static async Task KeepBlobsAsync(IServiceProvider s, CancellationToken cancellationToken)

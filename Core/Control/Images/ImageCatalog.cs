@@ -19,6 +19,9 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
     private const int MaxPlatformLength = 32;
     private const int PruneAttempts = 3;
 
+    /// <summary>The leadership that records uses and removes unused images; null for any manager.</summary>
+    public long? Term { get; init; }
+
     /// <summary>Refuses an invalid push, and any while a manager could not read its row.</summary>
     public static void Validate(StoreView view, PushImageRequest request)
     {
@@ -66,7 +69,7 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
 
     /// <summary>Stores a row from <see cref="ImageRetention"/>, unless the image has changed since.</summary>
     public Task RecordUseAsync(StoredImage image, CancellationToken cancellationToken) =>
-        store.TryAsync(new StoreTransaction().Update(image), cancellationToken);
+        store.TryAsync(InTerm(new StoreTransaction().Update(image)), cancellationToken);
 
     /// <summary>Removes a tag, and the image with its last tag or when it is named by its digest.</summary>
     public async Task<RemoveImagesResponse> RemoveAsync(string reference, CancellationToken cancellationToken)
@@ -121,7 +124,7 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
         var removed = new List<string>();
         foreach (var image in images)
         {
-            if (await store.TryAsync(Removal(image), cancellationToken) is null)
+            if (await store.TryAsync(InTerm(Removal(image)), cancellationToken) is null)
             {
                 removed.Add(image.Id);
             }
@@ -199,4 +202,7 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
             : holder.Id == image.Id ? transaction
             : transaction.Update(Without(holder, request.Tag));
     }
+
+    private StoreTransaction InTerm(StoreTransaction transaction) =>
+        Term is { } term ? transaction.UnderTerm(term) : transaction;
 }

@@ -229,6 +229,6 @@ public sealed class ImageExpiryTests : IAsyncLifetime
     private Task PassAsync(TimeSpan time)
     {
         _time.Advance(time);
-        return _loop.StepAsync(Stop);
+        return _loop.StepAsync(_test.Store.Leadership.Term, Stop);
     }
 }

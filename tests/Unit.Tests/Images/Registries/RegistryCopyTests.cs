@@ -140,7 +140,7 @@ public sealed class RegistryCopyTests : RegistryTest
     private async Task ExpireAsync()
     {
         var loop = new ImageExpiryLoop(World.Store, World.Time, NullLogger<ImageExpiryLoop>.Instance);
-        await loop.StepAsync(Stop);
+        await loop.StepAsync(World.Store.Leadership.Term, Stop);
         var later = new ImageRetention(View, World.Time.GetUtcNow() + ImageRetention.Period);
         await new ImageCatalog(World.Store, World.Time).RemoveUnusedAsync(later.Expired(), Stop);
     }
