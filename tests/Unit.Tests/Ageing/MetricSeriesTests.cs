@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using SwarmOrleans.Agent.Images;
@@ -78,9 +80,16 @@ public sealed class MetricSeriesTests : IDisposable
         var address = new Uri($"http://{registry.Address}/v2/");
         using var response = await client.GetAsync(address, ControlWorld.Stop);
 
-        Assert.DoesNotContain(
-            Collect("kestrel.active_connections"),
-            series => series.Contains($"server.port={address.Port}", StringComparison.Ordinal));
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        await using var ordinary = builder.Build();
+        await ordinary.StartAsync(ControlWorld.Stop);
+        var exported = new Uri(ordinary.Urls.Single());
+        using var other = await client.GetAsync(exported, ControlWorld.Stop);
+
+        var series = string.Join('\n', Collect("kestrel.active_connections"));
+        Assert.Contains($"server.port={exported.Port}", series, StringComparison.Ordinal);
+        Assert.DoesNotContain($"server.port={address.Port}", series, StringComparison.Ordinal);
     }
 
     [Fact]
