@@ -212,6 +212,7 @@ compare routes-5 log-off
 if [ -z "${ONLY_LOG:-}" ]; then
   compare routes-5 traefik
   compare routes-5 caddy
+  compare routes-5 nginx
 fi
 
 # Rounds do not agree while a virtual machine waits for its host.
