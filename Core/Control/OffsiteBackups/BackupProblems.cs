@@ -113,6 +113,12 @@ public static class BackupProblems
             return Warning(ProblemKinds.BackupFailed, $"is good, but {status.Warning}", retry);
         }
 
+        if (BackupTrials.ObstacleOf(unit, status) is { } obstacle)
+        {
+            var cause = $"the backup of {unit.Title} is untested, since its trial restore was skipped: {obstacle}";
+            return SymptomOf(unit, ProblemKinds.BackupFailed, Severity.Advice, cause, retry);
+        }
+
         return unit.IsVolume && status.LastGood is null
             ? SymptomOf(unit, ProblemKinds.NoBackup, Severity.Advice, "it has no backup yet", run)
             : null;

@@ -56,6 +56,18 @@ public static class BackupTrials
             select new StoreTransaction().Update(new BackupRecord(record) { RestoredAt = row.Progress.EndedAt });
     }
 
+    /// <summary>Why the last trial was skipped; null if it only gave way, or a restore has succeeded since.</summary>
+    internal static string? ObstacleOf(BackupUnit unit, BackupRecord record)
+    {
+        if (!IsWanted(unit) || record.Trial is not { SkipReason.Length: > 0, WasPreempted: false } trial)
+        {
+            return null;
+        }
+
+        var isRestored = record.RestoredAt is not null && record.RestoredAt > trial.EndedAt;
+        return isRestored ? null : trial.SkipReason;
+    }
+
     private static string? RivalOf(StoreView view, BackupUnit unit, List<BackupUnit> units, DateTimeOffset now)
     {
         var isRestoring = view.All<VolumeRestore>().Where(VolumeRestores.IsActive)

@@ -62,6 +62,13 @@ public sealed class BackupTrialTests : BackupWorldTest
         await EnableAsync();
 
         Assert.Matches("(?s)skipped +ok.*trial restore skipped at .*: no memory", await CtlAsync("backup ls"));
+        var advice = Assert.Single(BackupProblems.Of(View, Now));
+        Assert.Equal(Problem.Types.Severity.Advice, advice.Severity);
+        Assert.EndsWith("its trial restore was skipped: no memory", advice.Cause, StringComparison.Ordinal);
+
+        World.BeforeLoad = _ => Task.CompletedTask;
+        await RunAsync("db");
+
         Assert.Empty(BackupProblems.Of(View, Now));
     }
 
