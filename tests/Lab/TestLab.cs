@@ -52,6 +52,9 @@ public sealed class TestLab : IAsyncDisposable
 
     public IReadOnlyList<Host> Hosts { get; }
 
+    /// <summary>The hosts that the lab has started as managers.</summary>
+    public IReadOnlyList<Host> Managers => [.. Hosts.Take(Options.Managers)];
+
     /// <summary>The user's machine. It is never part of the swarm.</summary>
     public Host Client { get; }
 

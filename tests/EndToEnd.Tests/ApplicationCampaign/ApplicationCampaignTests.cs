@@ -6,6 +6,7 @@ namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 /// <summary>
 /// A project with a database on three hosts, under random commands and faults. CAMPAIGN_SEED chooses them, and
 /// CAMPAIGN_MINUTES says for how long new ones begin. CAMPAIGN_FAULTS names the steps instead.
+/// From two minutes on, a team works beside the operator.
 /// </summary>
 [Collection(typeof(Exclusive))]
 public sealed class ApplicationCampaignTests : LabTest
@@ -27,7 +28,8 @@ public sealed class ApplicationCampaignTests : LabTest
             duration = TimeSpan.MaxValue;
         }
 
-        await StartAsync(CampaignRun.LabOptions, "restic");
+        var hasTeam = minutes > DefaultMinutes;
+        await StartAsync(hasTeam ? Team.LabOptions : CampaignRun.LabOptions, hasTeam ? [.. Team.Tools] : ["restic"]);
         var history = new History(Path.Combine(Lab.LogDirectory, "campaign.log"));
         history.Note($"seed {seed}, {minutes} minutes");
         using var campaign = new CampaignRun(Lab, history);

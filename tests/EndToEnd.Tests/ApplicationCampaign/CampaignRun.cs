@@ -31,6 +31,7 @@ internal sealed class CampaignRun : IDisposable
         Backups = new Backups(lab, _operator, _site, _ledger, history);
         BackupCheck = new BackupCheck(lab, _operator, _ledger, history);
         Checks = new Checks(lab, _site, _ledger, _writers, history);
+        Team = lab.Hosts.Count > lab.Managers.Count ? new Team(lab, _operator, _site, _ledger, history) : null;
     }
 
     public static LabOptions LabOptions { get; } = new()
@@ -47,6 +48,9 @@ internal sealed class CampaignRun : IDisposable
 
     public Checks Checks { get; }
 
+    /// <summary>Null in a lab without a worker, where the operator is alone.</summary>
+    public Team? Team { get; }
+
     public Task RunAsync(IEnumerable<Step> steps, TimeSpan duration) => WithClientsAsync(async () =>
     {
         var watch = Stopwatch.StartNew();
@@ -56,6 +60,11 @@ internal sealed class CampaignRun : IDisposable
             {
                 return;
             }
+        }
+
+        if (Team is not null)
+        {
+            await Team.Crashes.AreInTheTimelineAsync();
         }
 
         await BackupCheck.RunAsync();
@@ -68,16 +77,26 @@ internal sealed class CampaignRun : IDisposable
     public async Task WithClientsAsync(Func<Task> work)
     {
         await _operator.ConnectAsync();
+        if (Team is not null)
+        {
+            await Team.JoinAsync();
+        }
+
         Assert.True(await _releases.ReleaseAsync(CommandKind.Release), "the first release failed");
 
         using var stop = new CancellationTokenSource();
-        var background = _lab.Hosts.Select(host => _site.KeepWritingAsync(host, stop.Token)).ToList();
+        var background = _lab.Managers.Select(host => _site.KeepWritingAsync(host, stop.Token)).ToList();
         background.Add(_writers.RunAsync(stop.Token));
         try
         {
             if (await Checks.SiteReturnsAsync())
             {
                 await Backups.EnableAsync();
+                if (Team is not null)
+                {
+                    background.Add(Team.RunAsync(stop.Token));
+                }
+
                 await work();
             }
         }
@@ -127,6 +146,11 @@ internal sealed class CampaignRun : IDisposable
 
     private async Task<bool> RunAndCheckAsync(Step step)
     {
+        if (Team is not null)
+        {
+            await Team.Crashes.InjectAsync();
+        }
+
         var database = await FindDatabaseAsync();
         _history.Note($"{step.Command}: the database is on {database}; {_ledger.Count} writes acknowledged");
         var begin = TimeProvider.System.GetUtcNow();
@@ -250,10 +274,10 @@ internal sealed class CampaignRun : IDisposable
                 Checks.DatabaseIsOn([target], await FindDatabaseAsync());
                 break;
             case CommandKind.DrainWithVolumes:
-                Checks.DatabaseIsOn(_lab.Hosts.Except([target]), await FindDatabaseAsync());
+                Checks.DatabaseIsOn(_lab.Managers.Except([target]), await FindDatabaseAsync());
                 break;
         }
     }
 
-    private Host HostAfter(Host first, int places) => _lab.Hosts[(first.Number + places) % _lab.Hosts.Count];
+    private Host HostAfter(Host first, int places) => _lab.Managers[(first.Number + places) % _lab.Managers.Count];
 }

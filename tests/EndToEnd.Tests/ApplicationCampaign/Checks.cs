@@ -16,7 +16,7 @@ internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch 
     /// <summary>The site takes writes through every host, and the volume has one writer.</summary>
     public Task<bool> SiteReturnsAsync() => history.ExpectAsync("the site returns by itself", async () =>
     {
-        foreach (var host in lab.Hosts)
+        foreach (var host in lab.Managers)
         {
             await site.WriteAsync(host);
         }
@@ -107,7 +107,7 @@ internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch 
 
     private async Task RequireReleaseAsync(int release)
     {
-        foreach (var host in lab.Hosts)
+        foreach (var host in lab.Managers)
         {
             for (var i = 0; i < RequestsPerProxy; i++)
             {

@@ -15,7 +15,7 @@ internal sealed class Machines(TestLab lab, Operator @operator, History history)
             await host.PowerOnAsync();
 
             // The others may not have noticed that it was away.
-            lab.Swarm.Contact = host;
+            lab.Swarm.Contact = lab.Managers.Contains(host) ? host : lab.Swarm.Contact;
             await lab.Swarm.UntilReadyAsync(lab.Hosts);
         }
     }

@@ -32,7 +32,7 @@ internal sealed class Nemesis(TestLab lab, History history)
 
     private Task BeginAsync(FaultKind fault, Host host) => fault switch
     {
-        FaultKind.Partition => lab.Network.PartitionAsync(host),
+        FaultKind.Partition => PartitionAsync(host),
         FaultKind.RestartEngine => host.Engine.Process.StopAsync(),
         FaultKind.KillEngine => host.Engine.Process.KillAsync(),
         FaultKind.KillSwarmd => host.Swarmd.Process.KillAsync(),
@@ -56,4 +56,14 @@ internal sealed class Nemesis(TestLab lab, History history)
         FaultKind.CloneNode => _clone.RemoveAsync(),
         _ => throw new ArgumentOutOfRangeException(nameof(fault)),
     };
+
+    // A team's worker still reaches both sides.
+    private async Task PartitionAsync(Host host)
+    {
+        foreach (var other in lab.Managers.Except([host]))
+        {
+            await lab.Network.CutAsync(host, other);
+            await lab.Network.CutAsync(other, host);
+        }
+    }
 }

@@ -17,11 +17,12 @@ internal sealed partial class Operator(TestLab lab, History history)
     public async Task ConnectAsync()
     {
         var login = Path.Combine(lab.Directory, "login");
+        var addresses = lab.Managers.Select(host => host.Swarmd.Address);
         await lab.Swarm.CtlAsync("login", "create", "campaign", "--directory", login);
         await lab.Swarm.CtlAsync("ingress", "enable");
         await lab.Client.RunAsync(
             "swarmctl",
-            ["context", "create", "lab", "--use", "--login", login, .. lab.Hosts.Select(host => host.Swarmd.Address)]);
+            ["context", "create", "lab", "--use", "--login", login, .. addresses]);
     }
 
     /// <summary>Runs a command line, and answers its questions with yes.</summary>

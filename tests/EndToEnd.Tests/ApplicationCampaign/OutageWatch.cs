@@ -55,7 +55,7 @@ internal sealed class OutageWatch(TestLab lab, Site site, History history)
 
     private async Task<bool> CauseIsNamedAsync()
     {
-        var lists = await Task.WhenAll(lab.Hosts.Select(TryListAsync));
+        var lists = await Task.WhenAll(lab.Managers.Select(TryListAsync));
         if (site.Downtime < Limit)
         {
             // It has returned while the managers were asked.
@@ -70,7 +70,7 @@ internal sealed class OutageWatch(TestLab lab, Site site, History history)
             return false;
         }
 
-        foreach (var (host, list) in lab.Hosts.Zip(lists).Where(answer => answer.Second is not null))
+        foreach (var (host, list) in lab.Managers.Zip(lists).Where(answer => answer.Second is not null))
         {
             var causes = list!.Where(IsCause).ToList();
             if (causes.Count == 0)
@@ -90,7 +90,7 @@ internal sealed class OutageWatch(TestLab lab, Site site, History history)
 
     private async Task<bool> RequireNoProblemAsync()
     {
-        foreach (var host in lab.Hosts)
+        foreach (var host in lab.Managers)
         {
             var list = await TryListAsync(host) ?? throw new LabException($"{host} does not answer swarmctl status");
 

@@ -13,7 +13,7 @@ internal static class Project
     /// <summary>What a server answers with if its migration has failed. No such server may start.</summary>
     public const int UnmigratedRelease = -1;
 
-    // The database takes five seconds to stop, as one with a large checkpoint does.
+    // The database takes five seconds to stop, as one with a large checkpoint does. It avoids a team's worker.
     private const string Compose = """
         x-client: &client
           PGHOST: db
@@ -68,6 +68,7 @@ internal static class Project
               - -c
               - start-postgres & trap 'sleep 5; kill $$!; wait $$!; exit' TERM; wait $$!
             stop_grace_period: 30s
+            deploy: {placement: {constraints: [node.hostname != h3]}}
             volumes: ["data:/var/lib/postgresql/data"]
             healthcheck:
               test: pg_isready -h 127.0.0.1
