@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Builds an earlier release once, in artifacts/releases, and prints the path of the result.
-# Usage: tests/build-release.sh COMMIT programs|package
+# Usage: tests/build-release.sh COMMIT programs|package|nuget
 set -euo pipefail
 cd "$(dirname "$0")/.."
 commit=$(git rev-parse --verify --short=7 "${1:?COMMIT}^{commit}")
-kind=${2:?programs or package}
+kind=${2:?programs, package or nuget}
 tree=$PWD/artifacts/releases/$commit
 export RunAnalyzers=false
 
@@ -13,6 +13,7 @@ build_programs() {
   dotnet build "$tree/Cli" -c Release -v q
 }
 build_package() { "$tree/package" linux-x64; }
+build_nuget() { "$tree/package" nuget; }
 
 mkdir -p "$tree"
 if [ ! -e "$tree/$kind.built" ]; then
@@ -23,4 +24,5 @@ fi
 case $kind in
   programs) echo "$tree/artifacts/bin" ;;
   package) ls "$tree"/artifacts/packages/*_amd64.deb ;;
+  nuget) echo "$tree/artifacts/packages" ;;
 esac
