@@ -8,13 +8,16 @@ internal static class DnsLookup
         question.Type switch
         {
             DnsQuestion.A or DnsQuestion.Aaaa or DnsQuestion.Mx =>
-                StackAnswers.Find(question.Name, stack, networks)
-                ?? First(networks, n => n.AddressesOf(question.Name))
-                ?? First(networks, n => Qualified(n, question.Name)),
+                UnreadyServices.RemoveFrom(AddressesOf(question.Name, networks, stack), networks),
             DnsQuestion.Ptr when question.Name.Split('.') is [var d, var c, var b, var a, "in-addr", "arpa"] =>
                 First(networks, n => Pointer(n, $"{a}.{b}.{c}.{d}")),
             _ => null,
         };
+
+    private static string[]? AddressesOf(string name, List<DaemonNetwork> networks, string stack) =>
+        StackAnswers.Find(name, stack, networks)
+        ?? First(networks, n => n.AddressesOf(name))
+        ?? First(networks, n => Qualified(n, name));
 
     private static string[]? First(List<DaemonNetwork> networks, Converter<DaemonNetwork, string[]?> find) => networks.ConvertAll(find).Find(found => found is not null);
 

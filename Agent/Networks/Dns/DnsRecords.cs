@@ -29,6 +29,11 @@ internal sealed class DnsRecords(LocalNetwork network)
         {
             var isBackend = view.IsReachable && (task.IsOpen || (task.IsFallback && !view.IsServed));
             CountServiceNames(service, address, isBackend, view.Avoidance.On(network.IsEncrypted), count);
+            if (!view.IsServed)
+            {
+                var record = UnreadyServices.RecordOf(VipOf(service, address) ?? service.Name);
+                _names.Count(record, address.Address, NameRank.Service, count);
+            }
         }
 
         var names = task.Standalone?.Containers.FirstOrDefault(c => c.Address == address.Address)?.Names ?? task.Names;
@@ -74,6 +79,9 @@ internal sealed class DnsRecords(LocalNetwork network)
         records.Where(r => r.Value == count).GroupBy(r => r.Key.Name, r => r.Key.Address)
             .ToDictionary(name => name.Key, name => name.ToArray());
 
+    private static string? VipOf(NetworkService service, NetworkAddress address) =>
+        service.Addresses.FirstOrDefault(vip => vip.NetworkId == address.NetworkId)?.Address;
+
     private void CountServiceNames(
         NetworkService service, NetworkAddress address, bool isBackend, Avoidance avoidance, int count)
     {
@@ -83,7 +91,7 @@ internal sealed class DnsRecords(LocalNetwork network)
             Avoidance.Suspected => NameRank.SuspectedBackend,
             _ => NameRank.Service,
         };
-        var vip = service.Addresses.FirstOrDefault(a => a.NetworkId == address.NetworkId)?.Address;
+        var vip = VipOf(service, address);
         foreach (var name in address.Aliases.Prepend(service.Name))
         {
             if (vip is not null || isBackend)

@@ -11,11 +11,12 @@ internal static class StackAnswers
 
     private const string Tasks = "tasks.";
 
-    /// <returns>Null if the name has no address of that stack, or needs no choice.</returns>
+    /// <returns>Null if the name is not one of that stack, or needs no choice.</returns>
     public static string[]? Find(string name, string stack, List<DaemonNetwork> networks)
     {
         var answers = networks.ConvertAll(network => network.AddressesOf(name) ?? []);
-        if (stack.Length == 0 || answers.Sum(addresses => addresses.Length) < 2)
+        var count = answers.Sum(addresses => addresses.Length);
+        if (stack.Length == 0 || count == 0)
         {
             return null;
         }
@@ -23,6 +24,14 @@ internal static class StackAnswers
         var prefix = $"{stack.ToLowerInvariant()}_";
         var qualifier = name.StartsWith(Tasks, StringComparison.Ordinal) ? Tasks.Length : 0;
         if (name.AsSpan(qualifier).StartsWith(prefix, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var service = prefix + name[qualifier..];
+        var isOwnService = networks.Exists(network => network.AddressesOf(service) is not null)
+            || UnreadyServices.Contains(networks, service);
+        if (count == 1 && !isOwnService)
         {
             return null;
         }
@@ -43,6 +52,7 @@ internal static class StackAnswers
             }
         }
 
-        return null;
+        // Its own database has no task now. Another stack's must not get the writes.
+        return isOwnService ? [.. networks.SelectMany(network => network.AddressesOf(fullName) ?? [])] : null;
     }
 }

@@ -20,6 +20,11 @@ public sealed class StackAnswerTests
             ["blog_web"] = ["10.1.0.5"],
             ["shop_web"] = ["10.1.0.6"],
             ["shop_green"] = ["10.1.0.7"],
+            ["queue"] = ["10.1.0.10"],
+            ["tasks.queue"] = ["10.1.0.11"],
+            ["shop_queue"] = ["10.1.0.12"],
+            [UnreadyServices.RecordOf("wiki_queue")] = ["10.1.0.13"],
+            [UnreadyServices.RecordOf("10.1.0.5")] = ["10.1.0.14"],
         },
     };
 
@@ -38,10 +43,15 @@ public sealed class StackAnswerTests
     [InlineData("shop", "cache.proxy", "10.1.0.4")]
     [InlineData("wiki", "db", "10.1.0.2 10.1.0.3")]
     [InlineData("", "cache", "10.1.0.4")]
+    [InlineData("shop", "queue", "10.1.0.12")]
+    [InlineData("shop", "tasks.queue", "")]
+    [InlineData("wiki", "queue", "")]
+    [InlineData("blog", "web", "10.1.0.5")]
+    [InlineData("wiki", "web", "10.1.0.6 10.1.0.7")]
     public void NameOfSeveralStacks_ResolvesToTheOwn(string stack, string name, string expected)
     {
         var question = DnsQuestion.TryParse(DnsQuestion.Query(name, DnsQuestion.A))!.Value;
 
-        Assert.Equal(expected.Split(' '), DnsLookup.Find(question, [_shared, _own], stack));
+        Assert.Equal(expected, string.Join(' ', DnsLookup.Find(question, [_shared, _own], stack)!));
     }
 }

@@ -1,0 +1,23 @@
+namespace SwarmOrleans.Agent.Networks;
+
+/// <summary>Tells the network daemon which services have tasks, but no healthy one (NET-14). Pure.</summary>
+internal static class UnreadyServices
+{
+    /// <summary>The record for a service's virtual IP or, without one, its name. No host name has a space.</summary>
+    public static string RecordOf(string service) => $"unready {service}";
+
+    public static bool Contains(List<DaemonNetwork> networks, string service) =>
+        networks.Exists(network => network.AddressesOf(RecordOf(service)) is not null);
+
+    /// <summary>Leaves their virtual IPs out of the answer for a shared alias, unless no other remains.</summary>
+    public static string[]? RemoveFrom(string[]? addresses, List<DaemonNetwork> networks)
+    {
+        if (addresses is not { Length: > 1 })
+        {
+            return addresses;
+        }
+
+        var ready = Array.FindAll(addresses, address => !Contains(networks, address));
+        return ready.Length > 0 ? ready : addresses;
+    }
+}
