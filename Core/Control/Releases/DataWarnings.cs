@@ -35,6 +35,7 @@ public static class DataWarnings
             if (replaced.Count > 0)
             {
                 stopping.Add(change.Name);
+                warnings.AddRange(OfAnonymousVolumes(service, change.NewSpec));
             }
 
             if (replaced.Exists(SlowStarts.MayBeUpgrading))
@@ -141,6 +142,13 @@ public static class DataWarnings
         }
     }
 
+    // Those of a Compose project have a source, and stay with their slot.
+    private static IEnumerable<string> OfAnonymousVolumes(Service service, ServiceSpec? next) =>
+        from mount in service.ActiveSpec().Task.Container?.Mounts ?? []
+        where next is not null && mount is { Type: Mount.Types.Type.Volume, Source.Length: 0, Readonly: false }
+        select $"{mount.Target} in {service.Spec.Annotations.Name} is an anonymous volume, so new tasks start without "
+            + "its data, which is deleted with the old containers; to keep data, mount a named volume";
+
     private static string PathOf(Mount mount) => LocalMounts.Normalize(mount.Target);
 
     private static (string Source, string Subpath) DataOf(Mount mount) =>
@@ -148,7 +156,8 @@ public static class DataWarnings
 
     private static string TitleOf(Mount? mount) => mount switch
     {
-        null or { Type: Mount.Types.Type.Tmpfs } => "no volume",
+        null => "no volume, unless its image declares one",
+        { Type: Mount.Types.Type.Tmpfs } => "no volume",
         _ when mount.Source.Length == 0 || AnonymousVolumes.IsAnonymous(mount) => "a new anonymous volume",
         { VolumeOptions.Subpath: { Length: > 0 } subpath } => $"{subpath} in {VolumeLocation.TitleOf(mount.Source)}",
         _ => VolumeLocation.TitleOf(mount.Source),

@@ -54,7 +54,8 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         }
 
         var services = PlanServices(view);
-        if (StackRestarts.After(services, request.RestartLinks) is { Count: > 0 } restarted)
+        var repeated = FreshData.MigrationsToRepeat(view, request, services);
+        if (StackRestarts.After(services, repeated, request.RestartLinks) is { Count: > 0 } restarted)
         {
             _recreated.UnionWith(restarted);
             _changes.RemoveAll(c => c.Kind == "service");
