@@ -151,6 +151,9 @@ internal sealed class RemoteManagers : IManagerSource, IAuthoritySource
 
     private sealed class ManagerLink(string address, string streamAddress, SecurityConfig security, GrpcChannel channel) : IManagerLink, IAuthorityLink
     {
+        // A session can outlast the address by which its manager was known. Null for this node's own.
+        private readonly string? _managerId = security.Paths.NodeIdAt(address);
+
         public string Advertised { get; } = address;
 
         public string Address { get; } = security.Paths.Resolve(address);
@@ -161,8 +164,11 @@ internal sealed class RemoteManagers : IManagerSource, IAuthoritySource
 
         public ILogClient Logs { get; } = new GrpcLogClient(channel.CreateCallInvoker());
 
-        public Task<NodeStream> AttachAsync(StreamOffer offer, CancellationToken cancellationToken) =>
-            security.DialAsync(streamAddress, new StreamHello { Attach = offer }, "the manager", cancellationToken);
+        public Task<NodeStream> AttachAsync(StreamOffer offer, CancellationToken cancellationToken)
+        {
+            var current = security.Paths.AddressOf(_managerId) ?? streamAddress;
+            return security.DialAsync(current, new StreamHello { Attach = offer }, "the manager", cancellationToken);
+        }
 
         public ValueTask DisposeAsync()
         {

@@ -78,6 +78,12 @@ public sealed class ManagerPaths(TimeProvider time)
         return manager is null || manager.Path == address;
     }
 
+    /// <summary>The ID of the manager that advertises the address; null if none is known.</summary>
+    public string? NodeIdAt(string address) => Find(address)?.NodeId;
+
+    /// <summary>The address that a manager advertises now; null if it is not listed.</summary>
+    public string? AddressOf(string? nodeId) => _all.FirstOrDefault(m => m.NodeId == nodeId)?.Address;
+
     /// <summary>Takes the cluster's list of managers. Only those that it lacks are forgotten.</summary>
     public void Update(IReadOnlyCollection<Peer> managers)
     {

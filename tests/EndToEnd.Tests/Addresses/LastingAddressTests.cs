@@ -79,6 +79,10 @@ public sealed class LastingAddressTests : AddressLabTest
         await UntilAdvertisedAsync(Hosts[0], "10.232.0.51:4242");
         await UntilLoggedAsync(Hosts[1], "with manager 10.232.0.51:4242 established");
         await Swarm.UntilReadyAsync(Hosts);
+        foreach (var task in await Swarm.UntilRunningAsync("web", 2))
+        {
+            Assert.Contains("reached", await Swarm.CtlAsync("exec", task.Id, "--", "echo", "reached"));
+        }
     }
 
     [Fact]
