@@ -8,6 +8,7 @@ using SwarmOrleans.Agent.OffsiteBackups.Pausing;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Daemon;
 using SwarmOrleans.Daemon.Footprint;
+using SwarmOrleans.Daemon.Starting;
 using SwarmOrleans.Proxy;
 using SwarmOrleans.Security;
 using SwarmOrleans.ServiceDefaults;
@@ -46,6 +47,7 @@ static async Task<int> RunAsync(Func<NodeOptions> parse, LogLevel level, Cancell
     await using var telemetry = Telemetry.Start("swarmd", level);
     try
     {
+        await UnpackedLibraries.RepairAsync(stopping.Token);
         await NodeProcess.RunAsync(parse(), telemetry.LoggerFactory, stopping.Token);
         return 0;
     }

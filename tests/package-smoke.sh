@@ -94,6 +94,14 @@ prints 0 root ps -o user= -p "$(cat "$work/new/worker/proxy.pid")" || fail 'the 
 stop
 echo 'ok: new swarm'
 
+# A power cut soon after an installation can leave these.
+for size in 0 500K; do
+  truncate --size "$size" "$work"/cache/swarmd/*/libe_sqlite3.so
+  start "cut-$size"
+  stop
+done
+echo 'ok: incomplete library'
+
 for archive in "$(dirname "$0")"/Testing/States/format-*.tar.gz; do
   format=$(basename "$archive" .tar.gz)
   mkdir "$work/$format"
