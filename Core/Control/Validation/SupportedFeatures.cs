@@ -21,6 +21,7 @@ public static class SupportedFeatures
         ArgumentNullException.ThrowIfNull(next);
         VolumeSpecValidator.ValidateMounts(next.Task?.Container);
         ProcessTasks.Require(view, old, next);
+        MountTargets.Require(view, old, next);
         if (!next.Endpoint.NeedsIngress() || old?.Endpoint.NeedsIngress() == true || view.All<Node>().Any(n => n.ProvidesOverlay()))
         {
             return;
