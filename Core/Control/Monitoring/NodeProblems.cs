@@ -9,8 +9,6 @@ namespace SwarmOrleans.Control.Monitoring;
 /// <summary>The problems of one node. Pure.</summary>
 public static class NodeProblems
 {
-    private static readonly TimeSpan CutOffRecheck = TimeSpan.FromSeconds(10);
-
     /// <summary>Assesses a node; null stands for one that was removed.</summary>
     public static Assessment Of(StoreView view, Node? node, DateTimeOffset now)
     {
@@ -35,7 +33,7 @@ public static class NodeProblems
             AddEngineKind(assessment, node);
             if (node.Description is { OverlayProblem.Length: > 0 })
             {
-                AddOverlay(assessment, view, node, now);
+                AddOverlay(assessment, view, node);
             }
         }
 
@@ -47,6 +45,11 @@ public static class NodeProblems
         AddCertificate(assessment, view, node, now);
         return assessment;
     }
+
+    /// <summary>Whether a change of the task can change the severity of one of its node's problems.</summary>
+    internal static bool DependOn(Node node, SwarmTask task) =>
+        NodeConditions.OfEngine(node) is not null
+        || (node.Description is { OverlayProblem.Length: > 0 } && task.Networks.Count > 0);
 
     private static Symptom Down(StoreView view, Node node)
     {
@@ -104,7 +107,7 @@ public static class NodeProblems
     };
 
     // Other nodes have no routes to the tasks that it ran before it lost its overlay networking.
-    private static void AddOverlay(Assessment assessment, StoreView view, Node node, DateTimeOffset now)
+    private static void AddOverlay(Assessment assessment, StoreView view, Node node)
     {
         var severity = Severity.Advice;
         var cause = $"it has no overlay networking: {node.Description.OverlayProblem}";
@@ -115,7 +118,6 @@ public static class NodeProblems
             severity = Severity.Critical;
             cause = $"its tasks are unreachable, because {cause}";
             remedies.Add(NodeRemedies.Drain(view, node));
-            assessment.Recheck(now + CutOffRecheck);
         }
 
         assessment.Add(new Symptom(ProblemKinds.NoOverlay, severity, ProblemObjects.Of(node), cause, [.. remedies])

@@ -145,7 +145,7 @@ public sealed class ProblemList(TimeProvider time)
         var byId = new Dictionary<string, Entry>();
         foreach (var (id, entry) in _sources.Values.SelectMany(entries => entries))
         {
-            if (!byId.TryAdd(id, entry) && !entry.IsFinding)
+            if (!byId.TryAdd(id, entry) && Supersedes(entry, byId[id]))
             {
                 byId[id] = entry;
             }
@@ -153,6 +153,9 @@ public sealed class ProblemList(TimeProvider time)
 
         return byId;
     }
+
+    private static bool Supersedes(Entry entry, Entry other) =>
+        !entry.IsFinding || (other.IsFinding && entry.Problem.Severity == Problem.Types.Severity.Critical);
 
     private bool IsListed(Entry entry) => time.GetElapsedTime(entry.SeenAt) >= entry.Delay;
 

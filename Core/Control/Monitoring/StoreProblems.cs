@@ -155,6 +155,11 @@ public sealed class StoreProblems(ProblemList list)
         }
 
         _dirty.Add(new Subject(Type.Service, serviceId));
+        if (view.Find<Node>((after ?? before)!.NodeId) is { } node && NodeProblems.DependOn(node, (after ?? before)!))
+        {
+            _dirty.Add(new Subject(Type.Node, node.Id));
+        }
+
         if (after is null || !FailureLog.IsFailure(before, after) || view.Find<Service>(serviceId) is not { } service)
         {
             return;

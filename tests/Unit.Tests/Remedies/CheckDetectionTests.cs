@@ -5,88 +5,88 @@ using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 namespace SwarmOrleans.Tests.Unit.Remedies;
 
 /// <summary>What the continuous checks find on node b, without a run of <c>doctor</c>.</summary>
-public sealed class CheckRemedyTests : RemedyTest
+public sealed class CheckDetectionTests : RemedyTest
 {
-    public CheckRemedyTests()
+    public CheckDetectionTests()
     {
         AddNode("b");
         AddNode("c");
     }
 
     [Fact]
-    public Task OutboundNat_EndsWithARestartOfDocker() => RepairAsync(
+    public Task OutboundNat_IsListedWhileItLasts() => DetectAsync(
         Severity.Warning,
         "restart Docker on b",
         node => node.LacksOutboundNat = true);
 
     [Fact]
-    public Task ClockSkew_OfSeconds_IsAdvice() => RepairAsync(
+    public Task ClockSkew_OfSeconds_IsAdvice() => DetectAsync(
         Severity.Advice,
         "enable NTP on b and a",
         node => node.Session.ClockAhead = new Duration { Seconds = 5 });
 
     [Fact]
-    public Task ClockSkew_OfMinutes_IsAWarning() => RepairAsync(
+    public Task ClockSkew_OfMinutes_IsAWarning() => DetectAsync(
         Severity.Warning,
         "enable NTP on b and a",
         node => node.Session.ClockAhead = new Duration { Seconds = -600 });
 
     [Fact]
-    public Task OverlayBlocked_EndsWithAnOpenPort() => RepairAsync(
+    public Task OverlayBlocked_IsListedWhileItLasts() => DetectAsync(
         Severity.Warning,
         "allow UDP port 4789",
         node => node.Links.Add(new Way { NodeId = "c", Addr = "10.0.0.3:4789", Problem = "no response" }));
 
     [Fact]
-    public Task ManagerPort_EndsWithAnOpenPort() => RepairAsync(
+    public Task ManagerPort_IsListedWhileItLasts() => DetectAsync(
         Severity.Advice,
         "allow TCP port 4242 from b to a",
         node => node.Managers.Add(new Way { NodeId = "a", Addr = "10.0.0.1:4242", Problem = "refused" }));
 
     [Fact]
-    public Task PathMtu_EndsWithTheRightMtu() => RepairAsync(
+    public Task PathMtu_IsListedWhileItLasts() => DetectAsync(
         Severity.Warning,
         "set both interfaces to the path MTU",
         node => node.Session.LosesLongRequests = true);
 
     [Fact]
-    public Task MtuMismatch_EndsWithOneMtu() => RepairAsync(
+    public Task MtuMismatch_IsListedWhileItLasts() => DetectAsync(
         Severity.Advice,
         "set the same MTU",
         node => node.Mtu = 9000);
 
     [Fact]
-    public Task VersionMismatch_EndsWithTheUpgrade() => RepairAsync(
+    public Task VersionMismatch_IsListedWhileItLasts() => DetectAsync(
         Severity.Advice,
         "finish the upgrade",
         node => node.Version = "1");
 
     [Fact]
-    public Task SlowDisk_EndsOnAnotherDisk() => RepairAsync(
+    public Task SlowDisk_IsListedWhileItLasts() => DetectAsync(
         Severity.Advice,
         "move the state directory",
         node => node.DiskFlush = new Duration { Seconds = 1 });
 
     [Fact]
-    public Task DiskFailed_EndsWithFreeSpace() => RepairAsync(
+    public Task DiskFailed_IsListedWhileItLasts() => DetectAsync(
         Severity.Warning,
         "free disk space",
         node => node.DiskProblem = "No space left on device");
 
     [Fact]
-    public Task ChecksTimeout_EndsWithLessLoad() => RepairAsync(
+    public Task ChecksTimeout_IsListedWhileItLasts() => DetectAsync(
         Severity.Advice,
         "reduce the load on b",
         node => node.Outcome = NodeExamination.Types.Outcome.Silent);
 
     [Fact]
-    public Task NotConverted_EndsWithADrain() => RepairAsync(
+    public Task NotConverted_IsListedWhileItLasts() => DetectAsync(
         Severity.Advice,
         "drain b",
         node => node.UsesMacvlan = true);
 
     [Fact]
-    public Task LeftoverContainer_EndsWhenItIsStopped() => RepairAsync(
+    public Task LeftoverContainer_IsListedWhileItLasts() => DetectAsync(
         Severity.Advice,
         "docker stop old",
         node => node.ForeignContainers.Add(new ForeignContainer { Name = "old", Remedy = "docker stop old" }));
@@ -101,11 +101,11 @@ public sealed class CheckRemedyTests : RemedyTest
     }
 
     [Fact]
-    public async Task TaskPeers_EndsWithAnOpenPort()
+    public async Task TaskPeers_IsListedWhileItLasts()
     {
         var check = new TaskNetworkCheck { TaskId = await StartTaskAsync(), Network = "back", PeerProblem = "no ping" };
 
-        await RepairAsync(Severity.Advice, "allow the data path port", node => node.TaskChecks.Add(check));
+        await DetectAsync(Severity.Advice, "allow the data path port", node => node.TaskChecks.Add(check));
     }
 
     private async Task<string> StartTaskAsync()
@@ -115,7 +115,8 @@ public sealed class CheckRemedyTests : RemedyTest
         return Swarm.Serving("web")[0].Id;
     }
 
-    private async Task RepairAsync(Severity severity, string remedy, Action<NodeExamination> fault)
+    // The test withdraws its own report, so this says nothing about whether the advice works.
+    private async Task DetectAsync(Severity severity, string remedy, Action<NodeExamination> fault)
     {
         Machines.Faults["b"] = fault;
 

@@ -5,12 +5,12 @@ using State = SwarmOrleans.Contracts.NodeStatus.Types.State;
 
 namespace SwarmOrleans.Tests.Unit.Remedies;
 
-public sealed class NodeRemedyTests : RemedyTest
+public sealed class NodeDetectionTests : RemedyTest
 {
-    public NodeRemedyTests() => AddNode("b");
+    public NodeDetectionTests() => AddNode("b");
 
     [Fact]
-    public Task NodeDown_EndsWhenItIsStarted() => RepairAsync(
+    public Task NodeDown_IsListedWhileItLasts() => DetectAsync(
         "start or reconnect b and its swarmd",
         node => node.Status.State = State.Down);
 
@@ -26,32 +26,32 @@ public sealed class NodeRemedyTests : RemedyTest
     }
 
     [Fact]
-    public Task EngineUnresponsive_EndsWithItsRestart() => RepairAsync(
+    public Task EngineUnresponsive_IsListedWhileItLasts() => DetectAsync(
         "check the engine's log on b, and restart",
         node => node.Status.Conditions.Add(new NodeCondition { Type = NodeCondition.Types.Type.EngineUnresponsive }));
 
     [Fact]
-    public Task NodePressure_EndsWithFreeSpace() => RepairAsync(
+    public Task NodePressure_IsListedWhileItLasts() => DetectAsync(
         "delete files",
         node => node.Status.Conditions.Add(new NodeCondition { Type = NodeCondition.Types.Type.DiskPressure }));
 
     [Fact]
-    public Task NoOverlay_EndsWithTheMissingProgram() => RepairAsync(
+    public Task NoOverlay_IsListedWhileItLasts() => DetectAsync(
         "fix that on b",
         node => node.Description.OverlayProblem = "these programs are missing: nft");
 
     [Fact]
-    public Task DuplicateIdentity_EndsWithTheClone() => RepairAsync(
+    public Task DuplicateIdentity_IsListedWhileItLasts() => DetectAsync(
         "stop swarmd at 10.0.0.9",
         node => node.Status.DuplicateIdentity = new() { Addr = "10.0.0.9" });
 
     [Fact]
-    public Task NoEngine_EndsWithDocker() => RepairAsync(
+    public Task NoEngine_IsListedWhileItLasts() => DetectAsync(
         "install and start Docker",
         node => node.Description.LacksEngine = true);
 
     [Fact]
-    public Task ConfinedEngine_EndsWithAnotherPackage() => RepairAsync(
+    public Task ConfinedEngine_IsListedWhileItLasts() => DetectAsync(
         "use the engine of the package",
         node => node.Description.EngineConfinement = "snap");
 
@@ -87,8 +87,24 @@ public sealed class NodeRemedyTests : RemedyTest
         }
     }
 
-    // After the repair, its agent reports what it did before the fault.
-    private Task<Problem> RepairAsync(string remedy, Action<Node> fault)
+    [Fact]
+    public async Task NoOverlay_BecomesCritical_WhenATaskOnAnOverlayReturns()
+    {
+        await CtlAsync("service create --name shop_web --image good --constraint node.hostname==b");
+        await PassAsync(10);
+        Change<Node>("b", node => node.Description.OverlayProblem = "these programs are missing: nft");
+        await UntilListedAsync("no-overlay");
+        var attachment = new NetworkAttachment { Network = View.All<Network>().First() };
+        attachment.Addresses.Add("10.239.0.9/16");
+
+        Change<SwarmTask>(Swarm.Serving("web")[0].Id, task => task.Networks.Add(attachment));
+
+        var problem = await RemedyAsync("fix that", () => Change<Node>("b", n => n.Description.OverlayProblem = ""));
+        Assert.Equal(Problem.Types.Severity.Critical, problem.Severity);
+    }
+
+    // The test withdraws its own report, so this says nothing about the advice. CriticalRemedyTests follows that.
+    private Task<Problem> DetectAsync(string remedy, Action<Node> fault)
     {
         var healthy = View.Find<Node>("b")!.Clone();
         Change("b", fault);
