@@ -26,6 +26,14 @@ internal sealed class EngineLines(LogStream stream)
     public List<LogMessage> Add(ReadOnlySpan<byte> text)
     {
         var messages = new List<LogMessage>();
+
+        // A container that exits in the middle of a line begins a new one when it restarts.
+        if (_pending.Length is > 0 and < Piece && ParseTime(text).Time is not null)
+        {
+            Read([.. _pending, (byte)'\n'], messages);
+            _pending = [];
+        }
+
         byte[] all = [.. _pending, .. text];
         var rest = all.AsSpan();
         while (rest.IndexOf((byte)'\n') is var end and >= 0)

@@ -14,7 +14,7 @@ internal sealed partial class BuildQueue(int limit, bool hasBuildx)
     private const int DefaultLimit = 4;
 
     /// <summary>As in Compose, a number below 1 means no limit.</summary>
-    public static int ParseLimit(string? text)
+    public static int ParseLimit(string? text, Action<string> warn)
     {
         if (string.IsNullOrEmpty(text))
         {
@@ -23,7 +23,8 @@ internal sealed partial class BuildQueue(int limit, bool hasBuildx)
 
         if (!int.TryParse(text, CultureInfo.InvariantCulture, out var number))
         {
-            throw new InvalidValueException(ProjectReader.ParallelLimitVariable, text, "must be an integer");
+            warn($"{ProjectReader.ParallelLimitVariable} is ignored, since \"{text}\" is not an integer");
+            return DefaultLimit;
         }
 
         return number > 0 ? number : int.MaxValue;

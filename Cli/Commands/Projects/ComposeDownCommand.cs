@@ -174,6 +174,7 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
         var isLeaving = specs.ToLookup(spec => names.Contains(spec.Annotations.Name));
         var own = MountedVolume.Of(isLeaving[true]);
         var others = MountedVolume.Of(isLeaving[false]);
+        removal.IsMounted = volume => own.Exists(mount => mount.Matches(volume));
         removal.Scope = volume => selected.Exists(state => AnonymousLeftovers.IsOf(state.Service, volume))
             || (own.Exists(mount => mount.Matches(volume)) && !others.Exists(mount => mount.Matches(volume)));
         return removal;

@@ -29,6 +29,9 @@ internal sealed class ProjectVolumeRemoval(CallInvoker invoker, ProjectVolumes v
     /// <summary>Limits the removal to the volumes with certain names, while the project stays. Null for all.</summary>
     public Predicate<string>? Scope { get; set; }
 
+    /// <summary>Whether a removed service mounts the volume. Outside the scope, it is reported as kept.</summary>
+    public Predicate<string> IsMounted { get; set; } = _ => false;
+
     /// <summary>Reads the stack, so it has to precede its removal.</summary>
     public static async Task<ProjectVolumeRemoval> PrepareAsync(
         CallInvoker invoker, string name, Project? files, bool isNamedOnly, CancellationToken cancellationToken)
@@ -55,6 +58,12 @@ internal sealed class ProjectVolumeRemoval(CallInvoker invoker, ProjectVolumes v
         foreach (var verdict in verdicts)
         {
             await ApplyAsync(verdict, cancellationToken);
+            AddSetAside(verdict.Volume, listed);
+        }
+
+        foreach (var shared in listed.Volumes.Where(volume => IsMounted(volume.Name) && !IsInScope(volume.Name)))
+        {
+            Add("volume", $"{shared.Name} on {shared.NodeName}", "another service mounts it");
         }
 
         if (verdicts.Exists(v => v.Fate == VolumeFate.Unknown))
@@ -107,6 +116,19 @@ internal sealed class ProjectVolumeRemoval(CallInvoker invoker, ProjectVolumes v
                from volume in LocalMounts.SourcesOf(task, node: null)
                select (task.NodeId, volume),
         ];
+    }
+
+    private void AddSetAside(LocalVolume volume, ListLocalVolumesResponse listed)
+    {
+        var prefix = $"{volume.Name}-aside-";
+        foreach (var other in listed.Volumes)
+        {
+            if (other.NodeId == volume.NodeId && other.Name.StartsWith(prefix, StringComparison.Ordinal))
+            {
+                const string Reason = "a restore has set it aside; \"swarmctl backup discard\" deletes it";
+                Add("volume", $"{other.Name} on {other.NodeName}", Reason);
+            }
+        }
     }
 
     private bool IsInScope(string volume) => Scope?.Invoke(volume) != false;

@@ -55,6 +55,13 @@ internal static class PortFlags
                 && (named.PublishedPort == 0 || p.PublishedPort == named.PublishedPort) && (!namesMode || p.PublishMode == named.PublishMode)).ToList();
             if (found.Count == 0)
             {
+                var published = Of(spec).Ports.FirstOrDefault(port => port.PublishedPort == named.TargetPort);
+                if (named.PublishedPort == 0 && published is not null && published.TargetPort != named.TargetPort)
+                {
+                    throw new CommandException(
+                        $"{field}: {text} is a published port; name its target port, {published.TargetPort}");
+                }
+
                 throw new CommandException($"{field}: the service does not publish {text}");
             }
 

@@ -105,7 +105,8 @@ public static class BackupProblems
 
         if (now > BackupTimes.OverdueAt(unit, status, settings, now))
         {
-            return Warning(ProblemKinds.BackupOverdue, $"is overdue, and {last}", run);
+            var reason = BackupQueue.IsBeingRestored(view, unit) ? " because a restore is unfinished" : "";
+            return Warning(ProblemKinds.BackupOverdue, $"is overdue{reason}, and {last}", run);
         }
 
         if (status.Warning.Length > 0)
@@ -115,7 +116,7 @@ public static class BackupProblems
 
         if (BackupTrials.ObstacleOf(unit, status) is { } obstacle)
         {
-            var cause = $"the backup of {unit.Title} is untested, since its trial restore was skipped: {obstacle}";
+            var cause = $"the backup of {unit.Title} needs a test, but its trial restore was skipped: {obstacle}";
             return SymptomOf(unit, ProblemKinds.BackupFailed, Severity.Advice, cause, retry);
         }
 

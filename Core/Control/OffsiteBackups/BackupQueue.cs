@@ -76,7 +76,7 @@ public static class BackupQueue
     }
 
     // A half-recovered state must not become the latest one.
-    private static bool IsBeingRestored(StoreView view, BackupUnit unit) => unit.IsVolume
+    internal static bool IsBeingRestored(StoreView view, BackupUnit unit) => unit.IsVolume
         ? VolumeRestores.Unfinished(view, unit.Claims) is not null
         : view.Find<Recovery>(Recovery.RowId) is { IsDone: false };
 

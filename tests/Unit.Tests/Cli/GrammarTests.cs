@@ -55,6 +55,7 @@ public sealed class GrammarTests
     [InlineData("2029-12-31T18:30:00.5-05:30", 1893456000, 500_000_000)]
     [InlineData("2030-01-01T00:00:00Z", 1893456000, 0)]
     [InlineData("1893456000.000000007", 1893456000, 7)]
+    [InlineData("0", 0, 0)]
     [InlineData("10m", 1893455400, 0)]
     public void Moments_MayHaveOffsets(string text, long seconds, int nanos)
     {

@@ -10,6 +10,18 @@ public sealed class BuildQueueTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Theory]
+    [InlineData("2", 2, 0)]
+    [InlineData("-1", int.MaxValue, 0)]
+    [InlineData("auto", 4, 1)]
+    public void LimitThatIsNoInteger_IsIgnoredWithAWarning(string text, int limit, int warningCount)
+    {
+        var warnings = new List<string>();
+
+        Assert.Equal(limit, BuildQueue.ParseLimit(text, warnings.Add));
+        Assert.Equal(warningCount, warnings.Count);
+    }
+
+    [Theory]
     [InlineData(4, true, "a twin other")]
     [InlineData(4, false, "a other")]
     [InlineData(1, true, "a")]

@@ -46,7 +46,7 @@ internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nod
             return;
         }
 
-        var limit = BuildQueue.ParseLimit(parallelLimit);
+        var limit = BuildQueue.ParseLimit(parallelLimit, warning => StackReport.Warn(globals, [warning]));
         _isConcurrent = builds.Count > 1 && limit > 1;
         await using var engine = new EngineConnection();
         _builder = await ImageBuilder.CreateAsync(globals.Error, engine, nodes, cancellationToken);

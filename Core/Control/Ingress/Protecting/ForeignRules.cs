@@ -22,6 +22,10 @@ internal static class ForeignRules
             ["ipallowlist", "ipwhitelist", "whitelist", "whitelistsourcerange", "remote_ip", "client_ip"],
             "add allow=CIDR to the route",
             route => route.Allow.Count > 0),
+        new(
+            ["ratelimit", "rate_limit", "inflightreq", "maxrequestbodybytes", "request_body"],
+            "routes have no such limit, so set it in the application or in a load balancer in front",
+            _ => false),
     ];
 
     // What these do is defined elsewhere.

@@ -41,4 +41,15 @@ public sealed class EngineLinesTests
         Assert.Equal(["one\n", $"{piece}end\n"], messages.Select(m => m.Data.ToStringUtf8()));
         Assert.All(messages, m => Assert.Equal(new Google.Protobuf.WellKnownTypes.Timestamp { Seconds = 1893456007, Nanos = 12 }, m.Timestamp));
     }
+
+    [Fact]
+    public void UnfinishedLine_EndsWhereTheNextRunBegins()
+    {
+        var lines = new EngineLines(LogStream.Stdout);
+
+        Assert.Empty(lines.Add(Encoding.UTF8.GetBytes($"{Stamp}fatal")));
+        var messages = lines.Add(Encoding.UTF8.GetBytes($"{Stamp}boot\n"));
+
+        Assert.Equal(["fatal\n", "boot\n"], messages.Select(message => message.Data.ToStringUtf8()));
+    }
 }

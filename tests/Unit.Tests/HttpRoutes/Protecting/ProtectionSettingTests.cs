@@ -150,4 +150,12 @@ public sealed class ProtectionSettingTests : CommandLineTest
 
     private static string[] Create(string name, string routes) =>
         ["service", "create", "--name", name, "--image", "i", "--route", routes];
+
+    [Fact]
+    public async Task RateLimitOfAnotherProxy_IsNamed()
+    {
+        await DoAsync([.. Create("a", "a.test:80"), "--label", "traefik.http.middlewares.m.ratelimit.average=1"]);
+
+        Assert.Contains("routes have no such limit", LastError);
+    }
 }

@@ -249,4 +249,21 @@ public sealed class ComposeLifecycleTests : RunningProjectTest
         Says("cannot use restart in place", await ComposeFailsAsync("stop"));
         Says("Removed service shop_db", await ComposeAsync("down"));
     }
+
+    [Fact]
+    public async Task RemovalOfVolumes_NamesThoseThatAreSharedOrSetAside()
+    {
+        Services(
+            "db: {image: x, volumes: ['own:/o', 'both:/b']}, web: {image: x, volumes: ['both:/b']}",
+            "volumes: {own: , both: }");
+        await UpAsync();
+        Volumes.Add("shop_own", "a", "shop_db.1", (StackNames.StackLabel, "shop"));
+        Volumes.Add("shop_both", "a", "shop_db.1", (StackNames.StackLabel, "shop"));
+        Volumes.Add("shop_own-aside-1", "a", "");
+
+        var output = await ComposeAsync("down -v db");
+
+        Says("Kept volume shop_both on a: another service mounts it", output);
+        Says("Kept volume shop_own-aside-1 on a: a restore has set it aside", output);
+    }
 }
