@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Builds an earlier release once, in artifacts/releases, and prints the path of the result.
-# Usage: tests/build-release.sh COMMIT programs|package|nuget
+# Usage: tests/build-release.sh COMMIT programs|tests|package|nuget
 set -euo pipefail
 cd "$(dirname "$0")/.."
 commit=$(git rev-parse --verify --short=7 "${1:?COMMIT}^{commit}")
-kind=${2:?programs, package or nuget}
+kind=${2:?programs, tests, package or nuget}
 tree=$PWD/artifacts/releases/$commit
 export RunAnalyzers=false
 
@@ -12,6 +12,7 @@ build_programs() {
   dotnet build "$tree/Node" -c Release -v q
   dotnet build "$tree/Cli" -c Release -v q
 }
+build_tests() { dotnet build "$tree/tests/EndToEnd.Tests" -c Release -v q; }
 build_package() { "$tree/package" linux-x64; }
 build_nuget() { "$tree/package" nuget; }
 
@@ -23,6 +24,7 @@ if [ ! -e "$tree/$kind.built" ]; then
 fi
 case $kind in
   programs) echo "$tree/artifacts/bin" ;;
+  tests) echo "$tree" ;;
   package) ls "$tree"/artifacts/packages/*_amd64.deb ;;
   nuget) echo "$tree/artifacts/packages" ;;
 esac
