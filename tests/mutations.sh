@@ -6,4 +6,4 @@ cd "$(dirname "$0")/.."
 dotnet build tests/Specifications.Tests -c Release -v q
 dotnet build tests/Unit.Tests -c Release -v q
 dotnet build tests/Mutations -c Release -v q
-exec artifacts/bin/Mutations/release/Mutations "$@"
+FULL_DEPTH=1 exec artifacts/bin/Mutations/release/Mutations "$@"

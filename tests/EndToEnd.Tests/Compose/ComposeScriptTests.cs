@@ -55,6 +55,7 @@ public sealed class ComposeScriptTests(SharedLab shared) : SharedLabTest(shared)
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task LocalImage_ServesARunBeforeUp_AndOutlivesItsDependantAtDown()
     {
         await StartAsync();

@@ -9,6 +9,7 @@ public sealed class ContinuousCheckTests : LabTest
     private const string Status = "swarmctl status --all || true";
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task SiteWhoseAddressIsDead_IsCritical_UntilTheMachineStarts()
     {
         await StartAsync(new LabOptions { Hosts = 2 });

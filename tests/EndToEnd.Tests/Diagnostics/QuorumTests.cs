@@ -28,6 +28,7 @@ public sealed class QuorumTests : LabTest
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task OneCutLink_IsNoLostQuorum()
     {
         await StartAsync(new LabOptions { Managers = 3, Engines = false });

@@ -17,6 +17,7 @@ public sealed class FaultCampaignTests
 
     [Fact]
     [Covers("TestRaftWedgedManager")]
+    [Trait(Tier.Trait, Tier.Extended)]
     public Task WhenTheLeadersDiskHangs_AnotherLeads() => RunAsync("hang");
 
     private static async Task RunAsync(params string[] arguments)

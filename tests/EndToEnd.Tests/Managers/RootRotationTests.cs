@@ -8,6 +8,7 @@ public sealed class RootRotationTests
 {
     [Fact]
     [Covers("TestSuccessfulRootRotation", "TestRepeatedRootRotation")]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task Rotation_WaitsForNodesThatAreDown_AndTheLastOneWins()
     {
         await using var swarm = new TestSwarm();

@@ -54,6 +54,7 @@ public sealed class BareHostTests : LabTest
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task RestartWithDocker_ReplacesProcessTasksByContainers()
     {
         await StartAsync(new LabOptions { Hosts = 1, Managers = 0 });

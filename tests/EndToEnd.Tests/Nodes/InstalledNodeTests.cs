@@ -23,6 +23,7 @@ public sealed class InstalledNodeTests : LabTest
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task MountOverTheStateDirectory_EndsTheNode_AndKeepsTheMountedState()
     {
         await StartAsync(new LabOptions { Hosts = 1 });

@@ -9,6 +9,7 @@ public sealed class ConnectionResetTests : OutageTest
     private const string Established = "netstat -tn | grep -c ':7 .*ESTABLISHED' || true";
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task IdleConnections_OfALostTask_StayUntilItIsReplaced()
     {
         await DeployAsync(new LabOptions { Hosts = 2 });

@@ -5,6 +5,7 @@ namespace SwarmOrleans.Tests.EndToEnd;
 public sealed class LogTests
 {
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task Logs_OfTasksOnTwoNodes_ThroughAManagerThatServesNeither()
     {
         await using var swarm = new TestSwarm();

@@ -15,7 +15,7 @@ public sealed class JobTests(ITestOutputHelper output)
     public void TheReconciler_RunsAJob_AsTheSpecificationAllows(int total, int concurrent, Condition condition, int attempts, int depth)
     {
         var specification = new JobSpecification(new JobSettings(total, concurrent, condition, attempts));
-        output.WriteLine($"specification: {Refinement.Explore(specification, maxDepth: 8)}");
-        output.WriteLine($"real code: {Refinement.Check(specification, depth)}");
+        output.WriteLine($"specification: {Refinement.Explore(specification, Depth.Of(8))}");
+        output.WriteLine($"real code: {Refinement.Check(specification, Depth.Of(depth))}");
     }
 }

@@ -16,7 +16,7 @@ public sealed class RestartTests(ITestOutputHelper output)
     public void TheReconciler_FillsASlot_AsTheSpecificationAllows(Condition condition, int attempts, int window, int history)
     {
         var specification = new RestartSpecification(new Policy(condition, attempts, window, history));
-        output.WriteLine($"specification: {Refinement.Explore(specification, maxDepth: 14)}");
-        output.WriteLine($"real code: {Refinement.Check(specification, maxDepth: 12)}");
+        output.WriteLine($"specification: {Refinement.Explore(specification, Depth.Of(14))}");
+        output.WriteLine($"real code: {Refinement.Check(specification, Depth.Of(12))}");
     }
 }
