@@ -35,7 +35,6 @@ public static class DataWarnings
             if (replaced.Count > 0)
             {
                 stopping.Add(change.Name);
-                warnings.AddRange(OfAnonymousVolumes(service, change.NewSpec));
             }
 
             if (replaced.Exists(SlowStarts.MayBeUpgrading))
@@ -50,6 +49,25 @@ public static class DataWarnings
 
         var sparesMigrations = stopping.Count == 0 || stack.Length == 0;
         return sparesMigrations ? warnings : [.. warnings, .. OfMigrations(view, stack, stopping)];
+    }
+
+    /// <summary>The anonymous volumes that an update drops. Those of a Compose project have a source.</summary>
+    internal static IEnumerable<string> OfAnonymousVolumes(StoreView view, StackChange change)
+    {
+        if (change.NewSpec is null || view.Find<Service>(change.Id) is not { } service)
+        {
+            yield break;
+        }
+
+        foreach (var mount in service.ActiveSpec().Task.Container?.Mounts ?? [])
+        {
+            var isAnonymous = mount is { Type: Mount.Types.Type.Volume, Source.Length: 0, Readonly: false };
+            if (isAnonymous && view.Tasks.OfService(service.Id).Any(task => IsReplaced(task, change.NewSpec)))
+            {
+                yield return $"{mount.Target} in {change.Name} is an anonymous volume, so new tasks start without "
+                    + "its data, which is deleted with the old containers; to keep data, mount a named volume";
+            }
+        }
     }
 
     private static IEnumerable<string> OfSkippedRun(StoreView view, StackChange change, Release target)
@@ -141,13 +159,6 @@ public static class DataWarnings
             }
         }
     }
-
-    // Those of a Compose project have a source, and stay with their slot.
-    private static IEnumerable<string> OfAnonymousVolumes(Service service, ServiceSpec? next) =>
-        from mount in service.ActiveSpec().Task.Container?.Mounts ?? []
-        where next is not null && mount is { Type: Mount.Types.Type.Volume, Source.Length: 0, Readonly: false }
-        select $"{mount.Target} in {service.Spec.Annotations.Name} is an anonymous volume, so new tasks start without "
-            + "its data, which is deleted with the old containers; to keep data, mount a named volume";
 
     private static string PathOf(Mount mount) => LocalMounts.Normalize(mount.Target);
 

@@ -1,5 +1,4 @@
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Store;
 using static SwarmOrleans.Tests.Unit.Releases.ReleaseWorld;
 
@@ -52,11 +51,10 @@ public sealed class FreshDataTests
         }
 
         await _world.DeployAsync(spec.Clone());
-        var before = _world.View;
         spec.Task.Container.Image = "good:2";
         var deployed = await _world.StartAsync(spec);
 
-        var warnings = DataWarnings.Of(before, Stack, deployed.Changes, rollbackTo: null);
+        var warnings = deployed.Warnings;
         Assert.Equal(count, warnings.Count);
         Assert.All(warnings, warning => Assert.Matches("^/data in shop_db is an anonymous volume", warning));
     }

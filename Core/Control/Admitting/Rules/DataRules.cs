@@ -17,6 +17,10 @@ internal static class DataRules
         if (proposal.Intent != ChangeIntent.Remove)
         {
             admitted.Warnings.AddRange(DataWarnings.Of(proposal.View, proposal.Stack, changes, proposal.RollbackTo));
+            foreach (var service in proposal.Changed)
+            {
+                admitted.Warnings.AddRange(DataWarnings.OfAnonymousVolumes(proposal.View, service.ToChange()));
+            }
         }
     }
 
