@@ -51,7 +51,8 @@ public sealed class CriticalRemedyTests : LabTest
         await ServeAsync();
         await Worker.ShellAsync($"mkdir disk; mount --bind disk {Volumes}");
         await Worker.Engine.RestartAsync();
-        await Manager.ShellAsync("swarmctl service update web --mount-add src=data,dst=/data --detach=false");
+        await Manager.ShellAsync(
+            "swarmctl service update web --mount-add src=data,dst=/data --volume-affinity require --detach=false");
         await Manager.ShellAsync("swarmctl exec web -- sh -c 'echo row > /data/rows; sync'");
         await Manager.UntilPrintsAsync("swarmctl volume ls --local", "data .*h1");
 
@@ -63,7 +64,7 @@ public sealed class CriticalRemedyTests : LabTest
             await Worker.Engine.RestartAsync();
         });
 
-        Assert.Equal("row", await Worker.InsideAsync("web", "cat /data/rows"));
+        Assert.Equal("row\n", await Worker.InsideAsync("web", "cat /data/rows"));
     }
 
     [Fact]
