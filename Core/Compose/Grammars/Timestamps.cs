@@ -25,6 +25,6 @@ internal static partial class Timestamps
             : throw new InvalidValueException(field, text, "must be a time such as 2030-01-01T12:00:00Z or a duration such as 10m");
     }
 
-    [GeneratedRegex(@"^[0-9]{1,12}(?:\.[0-9]{1,9})?\z")]
+    [GeneratedRegex(@"^(?:0|[0-9]{2,12})(?:\.[0-9]{1,9})?\z")]
     private static partial Regex SinceEpoch();
 }
