@@ -70,6 +70,7 @@ public sealed class ComposeUpTests(SharedLab shared) : SharedLabTest(shared)
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task PlainUp_DoesNotReplaceAnotherMachinesBuildWithAnOlderOne()
     {
         await StartAsync();

@@ -22,6 +22,7 @@ public sealed class KilledUpTests : LabTest
         """;
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task UpThatIsKilled_StillStartsStoppedServicesInOrder_AndItsReleaseSucceeds()
     {
         await StartAsync(new LabOptions { Hosts = 1 });

@@ -69,6 +69,7 @@ public sealed class ProjectFilesTests(SharedLab shared) : SharedLabTest(shared)
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task DownV_WithAnotherProjectName_DeletesThatProjectsVolumes()
     {
         await StartAsync();

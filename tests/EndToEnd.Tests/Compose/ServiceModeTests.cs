@@ -61,6 +61,7 @@ public sealed class ServiceModeTests(SharedLab shared) : SharedLabTest(shared)
     [InlineData("scheduled", Scheduled, "scheduled-probe-NODE")]
     [InlineData("one-off", "mode: replicated", "[0-9a-f]{12}")]
     [InlineData("canary", "labels: {swarmorleans.update-canary: 50%}", "canary-probe-1000001")]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task EverySetting_WorksTwice(string mode, string deploy, string hostname)
     {
         await WriteProjectAsync(mode, deploy);

@@ -15,6 +15,7 @@ public sealed partial class ComposeDifferentialTests : LabTest
     private const string DefaultSeeds = "14";
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task Project_LivesAsWithDockerCompose()
     {
         var seeds = ReadSeeds("DIFFERENTIAL_SEEDS", DefaultSeeds);

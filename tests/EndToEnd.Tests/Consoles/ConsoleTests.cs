@@ -147,6 +147,7 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
     }
 
     [Fact(Skip = ConsoleSwarm.BrowserIsMissing, SkipType = typeof(ConsoleSwarm), SkipUnless = nameof(ConsoleSwarm.HasBrowser))]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task ManagerDies_AndThePageTurnsToAnother_WithoutANewLogin()
     {
         await using var visit = await console.LogInAsync("m3");

@@ -7,6 +7,7 @@ namespace SwarmOrleans.Tests.EndToEnd;
 public sealed class QuorumTests : LabTest
 {
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task RebootWithoutQuorum_ClaimsNoRunningTask_AndTheConsoleListens()
     {
         await StartAsync(new LabOptions { Hosts = 2, Managers = 2, SwarmdFlags = ["--listen-web", "127.0.0.1:8000"] });

@@ -8,6 +8,7 @@ namespace SwarmOrleans.Tests.EndToEnd;
 public sealed class UplinkTests : LabTest
 {
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task TwoInterfaces_DropTheOtherNetworksSources_AndAreCapturedApart()
     {
         await StartAsync(With(Uplink.TwoInterfaces, Uplink.TwoInterfaces), "tcpdump");
@@ -28,6 +29,7 @@ public sealed class UplinkTests : LabTest
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task OneToOneNat_TranslatesBothWays()
     {
         await StartAsync(With(Uplink.Nat, Uplink.SharedNat, Uplink.SharedNat, Uplink.Flat));
@@ -41,6 +43,7 @@ public sealed class UplinkTests : LabTest
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task HomeRouters_LetNothingIn()
     {
         await StartAsync(With(Uplink.Flat, Uplink.Home, Uplink.Home, Uplink.OtherHome));
@@ -54,6 +57,7 @@ public sealed class UplinkTests : LabTest
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task IPv6OnlyHost_HasNoIPv4()
     {
         await StartAsync(With(Uplink.DualStack, Uplink.IPv6Only));
@@ -66,6 +70,7 @@ public sealed class UplinkTests : LabTest
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task LateAddresses_AndSmallMtus()
     {
         var delay = TimeSpan.FromSeconds(4);

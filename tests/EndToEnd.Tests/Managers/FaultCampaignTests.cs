@@ -12,6 +12,7 @@ public sealed class FaultCampaignTests
 
     [Fact]
     [Covers("TestRaftStress")]
+    [Trait(Tier.Trait, Tier.Extended)]
     public Task RandomFaults_LoseNoAcknowledgedWrite_AndEveryAnswerWasRight() =>
         RunAsync("faults", "--minutes", "0.5", "--seed", "1");
 

@@ -7,6 +7,7 @@ public sealed class HealTests
 {
     [Fact]
     [Covers("TestRestartLeader", "TestRestartClusterSimultaneously")]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task Swarm_Heals_AfterItsLeader_AllItsNodes_AndAWorkerAreKilled()
     {
         await using var swarm = await TwelveTasksAsync();

@@ -49,6 +49,7 @@ public sealed class TopologyTests
 
     [Fact]
     [Covers("TestServiceCreate", "TestServiceCreateLateBind")]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task ServiceWithoutWorkers_WaitsForThem()
     {
         await using var swarm = new TestSwarm();

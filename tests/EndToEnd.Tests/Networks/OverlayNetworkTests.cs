@@ -11,6 +11,7 @@ public sealed class OverlayNetworkTests : LabTest
     private Host Second => Hosts[1];
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task StockDockerds_CarryOverlayNetworks()
     {
         await StartAsync(new LabOptions { Hosts = 2, Managers = 0 }, "ss");

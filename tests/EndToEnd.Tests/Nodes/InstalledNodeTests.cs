@@ -9,6 +9,7 @@ public sealed class InstalledNodeTests : LabTest
     private Host Worker => Hosts[1];
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task RepeatedJoin_SaysThatTheNodeIsAMember_OrWasRemoved()
     {
         await StartAsync(new LabOptions { Hosts = 2 });

@@ -25,6 +25,7 @@ public sealed class StartupTests
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task JoinInterruptedBeforeItsCertificate_DoesNotCreateASwarm()
     {
         await using var node = await StandbyNode.StartAsync("first");

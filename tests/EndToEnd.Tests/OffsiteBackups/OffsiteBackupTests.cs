@@ -53,6 +53,7 @@ public sealed class OffsiteBackupTests : BackupLabTest
     }
 
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task Recovery_GoesOnPastAnUnreadableSnapshot_AndDamagedImages()
     {
         await StartAsync(new LabOptions { Hosts = 1, Managers = 0, Engines = false }, "restic");

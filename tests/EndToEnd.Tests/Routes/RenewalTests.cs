@@ -5,6 +5,7 @@ namespace SwarmOrleans.Tests.EndToEnd;
 public sealed class RenewalTests : LabTest
 {
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task CertificateOfABoundAccount_IsRenewedWithOneOrder_BeforeItExpires()
     {
         await StartAsync(new LabOptions { Hosts = 1 }, "curl", "openssl", "pebble");

@@ -6,6 +6,7 @@ namespace SwarmOrleans.Tests.EndToEnd;
 public sealed class StackFailoverTests
 {
     [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task LeaderKilledDuringADeployment_StackIsWhole()
     {
         const int services = 30;

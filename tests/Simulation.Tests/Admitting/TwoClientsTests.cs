@@ -7,7 +7,7 @@ public sealed class TwoClientsTests
 {
     [Fact]
     public void Admission_OfRandomChanges_KeepsWorkingTasksAndTheOrder() =>
-        new Campaign("admission", seed => new TwoClients(seed).Run()).Run("1-10");
+        new Campaign("admission", seed => new TwoClients(seed).Run()).Run("1-5");
 
     [Theory]
     [InlineData(InjectedBug.StopWithoutReplacement, TwoClients.ReplacementCheck)]

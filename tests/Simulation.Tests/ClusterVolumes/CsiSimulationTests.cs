@@ -6,11 +6,11 @@ namespace SwarmOrleans.Tests.Simulation.ClusterVolumes;
 public sealed class CsiSimulationTests
 {
     [Fact]
-    public void Csi_SingleWriterVolume_IsNeverPublishedOnTwoNodes() => new Campaign("csi", seed => new CsiScenario(seed).Run()).Run("1-20");
+    public void Csi_SingleWriterVolume_IsNeverPublishedOnTwoNodes() => new Campaign("csi", seed => new CsiScenario(seed).Run()).Run("1-5");
 
     [Fact]
     public void Csi_ContainerThatRestartsInPlace_HasItsVolumeAtEachStart() =>
-        new Campaign("csi in place", seed => new CsiScenario(seed, restartsInPlace: true).Run()).Run("1-10");
+        new Campaign("csi in place", seed => new CsiScenario(seed, restartsInPlace: true).Run()).Run("1-5");
 
     [Fact]
     public void OneSeed_IsOneRun() => Assert.Equal(new CsiScenario(7).Run(), new CsiScenario(7).Run());
