@@ -71,6 +71,11 @@ internal static class NetworkItems
             item.Name = service.Spec.Annotations?.Name ?? "";
             item.Addresses.AddRange((service.Endpoint?.VirtualIps ?? []).Where(v => networks.Contains(v.NetworkId))
                 .Select(v => new NetworkAddress { NetworkId = v.NetworkId, Address = WithoutPrefix(v.Addr) }));
+            if (service.ActiveSpec().Endpoint?.Mode == EndpointSpec.Types.ResolutionMode.Dnsrr)
+            {
+                item.DnsrrNetworkIds.AddRange(
+                    service.ActiveSpec().Networks().Select(network => network.Target).Where(networks.Contains));
+            }
         }
 
         if (service.ActiveSpec().Routes.Count > 0)

@@ -43,6 +43,11 @@ internal sealed class DaemonPlan
         {
             _records.GetValueOrDefault(vip.NetworkId)?.CountVip(service, vip.Address, count);
         }
+
+        foreach (var id in service.DnsrrNetworkIds)
+        {
+            _records.GetValueOrDefault(id)?.CountDnsrrService(service, count);
+        }
     }
 
     /// <summary>The same for a task.</summary>

@@ -21,6 +21,9 @@ internal sealed class DnsRecords(LocalNetwork network)
     public void CountVip(NetworkService service, string address, int count) =>
         _names.Count(service.Name, address, NameRank.Service, count);
 
+    public void CountDnsrrService(NetworkService service, int count) =>
+        _names.Count(StackAnswers.RecordOf(service.Name), "0.0.0.0", NameRank.Service, count);
+
     /// <summary>The records for one of the task's addresses.</summary>
     public void CountTask(TaskView view, NetworkAddress address, int count)
     {
@@ -29,10 +32,9 @@ internal sealed class DnsRecords(LocalNetwork network)
         {
             var isBackend = view.IsReachable && (task.IsOpen || (task.IsFallback && !view.IsServed));
             CountServiceNames(service, address, isBackend, view.Avoidance.On(network.IsEncrypted), count);
-            if (!view.IsServed)
+            if (!view.IsServed && VipOf(service, address) is { } vip)
             {
-                var record = UnreadyServices.RecordOf(VipOf(service, address) ?? service.Name);
-                _names.Count(record, address.Address, NameRank.Service, count);
+                _names.Count(UnreadyServices.RecordOf(vip), address.Address, NameRank.Service, count);
             }
         }
 

@@ -11,6 +11,9 @@ internal static class StackAnswers
 
     private const string Tasks = "tasks.";
 
+    /// <summary>Marks a service whose name has no address while it has no task. No host name has a space.</summary>
+    public static string RecordOf(string service) => $"dnsrr {service}";
+
     /// <returns>Null if the name is not one of that stack, or needs no choice.</returns>
     public static string[]? Find(string name, string stack, List<DaemonNetwork> networks)
     {
@@ -30,7 +33,7 @@ internal static class StackAnswers
 
         var service = prefix + name[qualifier..];
         var isOwnService = networks.Exists(network => network.AddressesOf(service) is not null)
-            || UnreadyServices.Contains(networks, service);
+            || networks.Exists(network => network.AddressesOf(RecordOf(service)) is not null);
         if (count == 1 && !isOwnService)
         {
             return null;

@@ -3,11 +3,8 @@ namespace SwarmOrleans.Agent.Networks;
 /// <summary>Tells the network daemon which services have tasks, but no healthy one (NET-14). Pure.</summary>
 internal static class UnreadyServices
 {
-    /// <summary>The record for a service's virtual IP or, without one, its name. No host name has a space.</summary>
-    public static string RecordOf(string service) => $"unready {service}";
-
-    public static bool Contains(List<DaemonNetwork> networks, string service) =>
-        networks.Exists(network => network.AddressesOf(RecordOf(service)) is not null);
+    /// <summary>The record for a service's virtual IP. No host name has a space.</summary>
+    public static string RecordOf(string vip) => $"unready {vip}";
 
     /// <summary>Leaves their virtual IPs out of the answer for a shared alias, unless no other remains.</summary>
     public static string[]? RemoveFrom(string[]? addresses, List<DaemonNetwork> networks)
@@ -20,4 +17,7 @@ internal static class UnreadyServices
         var ready = Array.FindAll(addresses, address => !Contains(networks, address));
         return ready.Length > 0 ? ready : addresses;
     }
+
+    private static bool Contains(List<DaemonNetwork> networks, string vip) =>
+        networks.Exists(network => network.AddressesOf(RecordOf(vip)) is not null);
 }

@@ -101,6 +101,7 @@ internal static class FeedContents
         }
 
         merged.Service.Addresses.AddRange(second.Service.Addresses);
+        merged.Service.DnsrrNetworkIds.AddRange(second.Service.DnsrrNetworkIds);
         if (merged.Service.Name.Length == 0)
         {
             merged.Service.Name = second.Service.Name;

@@ -23,7 +23,7 @@ public sealed class StackAnswerTests
             ["queue"] = ["10.1.0.10"],
             ["tasks.queue"] = ["10.1.0.11"],
             ["shop_queue"] = ["10.1.0.12"],
-            [UnreadyServices.RecordOf("wiki_queue")] = ["10.1.0.13"],
+            [StackAnswers.RecordOf("wiki_queue")] = ["10.1.0.13"],
             [UnreadyServices.RecordOf("10.1.0.5")] = ["10.1.0.14"],
         },
     };
