@@ -42,13 +42,20 @@ internal sealed class RestoreAgent(
         // Until the manager has stored the restore, only a staging volume is sure to be cleaned up.
         async Task ImportAsync(string staged, CancellationToken stop)
         {
-            if (command.Bind is null && await volumes.Engine.FindAsync(command.Volume, stop) is { } present)
+            var present = command.Bind is null ? await volumes.Engine.FindAsync(command.Volume, stop) : null;
+            if (present is not null)
             {
                 // An archive of "*" has no entry for the directory, which the task must still be able to write to.
                 DirectoryOwnership.Apply(staged, DirectoryOwnership.Of(present.Mountpoint));
             }
 
-            await stream.SendAsync(await volumes.Server.ExtractAsync(staged, 0, stream, stop), stop);
+            var summary = await volumes.Server.ExtractAsync(staged, 0, stream, stop);
+            if (present is not null)
+            {
+                DumpArchives.RequireNoDump(staged, present.Mountpoint);
+            }
+
+            await stream.SendAsync(summary, stop);
             await stream.ReceiveAsync<Empty>(stop);
             await AnswerAsync(stream, command, staged, stop);
         }

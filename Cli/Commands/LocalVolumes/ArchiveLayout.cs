@@ -30,7 +30,9 @@ internal static class ArchiveLayout
         string path, HashSet<string> candidates, CancellationToken cancellationToken)
     {
         // A pipe can be read only once, and has no length.
-        if (new FileInfo(path) is not { Exists: true, LinkTarget: null, Length: > 0 })
+        var named = new FileInfo(path);
+        var linked = named.LinkTarget is null ? named : named.ResolveLinkTarget(returnFinalTarget: true);
+        if (linked is not FileInfo { Exists: true, Length: > 0 } || path.StartsWith("/dev/", StringComparison.Ordinal))
         {
             return null;
         }
@@ -40,7 +42,7 @@ internal static class ArchiveLayout
             await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
             await using var reader = new TarReader(await ArchiveReader.OpenAsync(file, cancellationToken));
             var first = await reader.GetNextEntryAsync(copyData: false, cancellationToken);
-            if (first is not { EntryType: TarEntryType.Directory } || !candidates.Contains(first.Name.Trim('/')))
+            if (first is not { EntryType: TarEntryType.Directory } || !candidates.Contains(PathOf(first)))
             {
                 return null;
             }
@@ -53,7 +55,7 @@ internal static class ArchiveLayout
                 }
             }
 
-            return first.Name.Trim('/');
+            return PathOf(first);
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
@@ -61,4 +63,6 @@ internal static class ArchiveLayout
             return null;
         }
     }
+
+    private static string PathOf(TarEntry entry) => LocalMounts.Normalize($"/{entry.Name}").Trim('/');
 }

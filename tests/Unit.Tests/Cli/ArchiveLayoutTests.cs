@@ -13,6 +13,7 @@ public sealed class ArchiveLayoutTests : IDisposable
 
     [Theory]
     [InlineData(true, "data/", "data/dump.rdb")]
+    [InlineData(true, "./data/", "./data/dump.rdb")]
     [InlineData(false, "./", "./data/", "./data/dump.rdb")]
     [InlineData(false, "data/", "data/dump.rdb", "database")]
     [InlineData(false, "other/", "other/dump.rdb")]

@@ -55,6 +55,20 @@ public sealed class RestoreAgentTests : INodeStreams, IAsyncLifetime
         return Task.FromResult(near);
     }
 
+    [Fact]
+    public void Dump_IsRefused_OnlyInPlaceOfADataDirectory()
+    {
+        var staged = Directory.CreateDirectory(_engine.PathOf("staged")).FullName;
+        File.WriteAllText(Path.Combine(staged, "toc.dat"), "PGDMP");
+        DumpArchives.RequireNoDump(staged, Content);
+
+        var data = Directory.CreateDirectory(Path.Combine(Content, "18", "docker")).FullName;
+        File.WriteAllText(Path.Combine(data, "PG_VERSION"), "18");
+
+        var error = Assert.Throws<IOException>(() => DumpArchives.RequireNoDump(staged, Content));
+        Assert.Matches("pg_restore", error.Message);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
