@@ -9,6 +9,8 @@ internal sealed class BackupsProbe(ISwarmStore store, TimeProvider time) : IProb
 {
     public TimeSpan Interval => TimeSpan.FromSeconds(10);
 
+    public bool IsQuick => true;
+
     public Task<IReadOnlyList<Symptom>> ProbeAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<Symptom>>(BackupProblems.Of(store.Current, time.GetUtcNow()));
 }

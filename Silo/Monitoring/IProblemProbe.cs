@@ -7,6 +7,9 @@ internal interface IProblemProbe
 {
     TimeSpan Interval { get; }
 
+    /// <summary>It asks no other process, so a request can wait for it.</summary>
+    bool IsQuick => false;
+
     /// <summary>All its symptoms. Calls never overlap.</summary>
     Task<IReadOnlyList<Symptom>> ProbeAsync(CancellationToken cancellationToken);
 

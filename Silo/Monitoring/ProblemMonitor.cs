@@ -52,6 +52,15 @@ internal sealed partial class ProblemMonitor(
     public Task WaitForCatchUpAsync(CancellationToken cancellationToken) =>
         _caughtUp.Task.WithinAsync(CatchUpWait, time, cancellationToken);
 
+    /// <summary>Runs the quick probes, so that a user sees the outcome of the command before.</summary>
+    public async Task RefreshQuicklyAsync(CancellationToken cancellationToken)
+    {
+        foreach (var probe in probes.Where(probe => probe.IsQuick))
+        {
+            await ProbeAsync(probe, probe.ProbeAsync, cancellationToken);
+        }
+    }
+
     /// <summary>Runs every probe now, and assesses what has changed.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {

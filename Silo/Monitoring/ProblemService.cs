@@ -27,6 +27,7 @@ internal sealed class ProblemService(
         }
 
         await monitor.WaitForCatchUpAsync(context.CancellationToken);
+        await monitor.RefreshQuicklyAsync(context.CancellationToken);
         var view = store.Current;
 
         // In this order, so that a symptom whose delay ends in between is in one of them.

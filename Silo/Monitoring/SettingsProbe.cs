@@ -9,6 +9,8 @@ internal sealed class SettingsProbe(ISwarmStore store, TimeProvider time) : IPro
 {
     public TimeSpan Interval => TimeSpan.FromSeconds(10);
 
+    public bool IsQuick => true;
+
     public Task<IReadOnlyList<Symptom>> ProbeAsync(CancellationToken cancellationToken)
     {
         var view = store.Current;
