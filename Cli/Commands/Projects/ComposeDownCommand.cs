@@ -11,10 +11,13 @@ namespace SwarmOrleans.Cli.Commands.Projects;
 /// <summary><c>swarmctl compose down</c>.</summary>
 internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput input)
 {
+    private const string OrphansHelp =
+        "let --volumes delete volumes that services outside the files mount too; those services are always removed";
+
     private readonly Argument<string[]> _services = ComposeCommands.ServicesArgument();
     private readonly SecondsFlag _timeout = SecondsFlag.StopTimeout();
     private readonly Option<bool> _volumes = new("--volumes", "-v") { Description = "also delete the project's volumes and saved logs on all nodes; external volumes and the data of bind mounts are kept" };
-    private readonly Option<bool> _orphans = new("--remove-orphans") { Description = "no effect, accepted for Compose compatibility: all services of the stack are removed" };
+    private readonly Option<bool> _orphans = new("--remove-orphans") { Description = OrphansHelp };
 
     private readonly Option<string?> _environment = new("--environment")
     {
@@ -163,6 +166,7 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
             globals.Connect(result), project.Name, project.Files, input.IsNamedOnly(result), cancellationToken);
         if (named.Length == 0)
         {
+            removal.Volumes.SparesOrphans = !result.GetValue(_orphans) && !input.IsNamedOnly(result);
             return removal;
         }
 

@@ -17,6 +17,8 @@ internal sealed class ProjectVolumeRemoval(CallInvoker invoker, ProjectVolumes v
 {
     private readonly LocalVolumeControl.LocalVolumeControlClient _client = new(invoker);
 
+    public ProjectVolumes Volumes => volumes;
+
     /// <summary>What was removed, and what stays with its reason.</summary>
     public List<StackChange> Changes { get; } = [];
 
@@ -125,8 +127,8 @@ internal sealed class ProjectVolumeRemoval(CallInvoker invoker, ProjectVolumes v
         {
             if (other.NodeId == volume.NodeId && other.Name.StartsWith(prefix, StringComparison.Ordinal))
             {
-                const string Reason = "a restore has set it aside; \"swarmctl backup discard\" deletes it";
-                Add("volume", $"{other.Name} on {other.NodeName}", Reason);
+                var reason = $"a restore has set it aside; \"swarmctl backup discard {volume.Name}\" deletes it";
+                Add("volume", $"{other.Name} on {other.NodeName}", reason);
             }
         }
     }

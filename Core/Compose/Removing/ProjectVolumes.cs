@@ -16,6 +16,7 @@ internal sealed class ProjectVolumes
     private readonly string _name;
     private readonly List<MountedVolume> _declared;
     private readonly List<MountedVolume> _deployed;
+    private readonly List<MountedVolume> _ofOrphans;
     private readonly HashSet<string> _services;
     private readonly HashSet<string> _external;
 
@@ -28,12 +29,17 @@ internal sealed class ProjectVolumes
         _declared = MountedVolume.Of(files?.Stack.Services ?? []);
         _deployed = MountedVolume.Of(deployed);
         _external = [.. files?.Stack.ExternalVolumes ?? []];
-        _services = [.. deployed.Select(s => s.Annotations.Name)];
-        _services.UnionWith((files?.Services.All ?? []).Select(key => StackNames.Scoped(name, key)));
+        _services = [.. (files?.Services.All ?? []).Select(key => StackNames.Scoped(name, key))];
+        _services.UnionWith((files?.Stack.Services ?? []).Select(spec => spec.Annotations.Name));
+        _ofOrphans = MountedVolume.Of(deployed.Where(spec => !_services.Contains(spec.Annotations.Name)));
+        _services.UnionWith(deployed.Select(s => s.Annotations.Name));
     }
 
     /// <summary>The files may be another project's, so they do not limit the removal to the volumes in them.</summary>
     public bool IsNamedOnly { get; init; }
+
+    /// <summary>A deployed service that the files lack may be from another file, and keeps its data.</summary>
+    public bool SparesOrphans { get; set; }
 
     public MountRecord Record { get; init; } = new();
 
@@ -85,6 +91,11 @@ internal sealed class ProjectVolumes
                 ? "it lacks the project's label"
                 : "no enabled service in the Compose files mounts it";
             return isRelated ? Keep(volume, reason) : null;
+        }
+
+        if (SparesOrphans && _ofOrphans.Exists(mounted => mounted.Matches(volume.Name)))
+        {
+            return Keep(volume, "a service that is not in the Compose files has used it");
         }
 
         if (!hasAnswered)

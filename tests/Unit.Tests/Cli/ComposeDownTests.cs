@@ -59,6 +59,21 @@ public sealed class ComposeDownTests : ComposeTest
         Assert.Equal("shared@a", _volumes.Left);
     }
 
+    [Theory]
+    [InlineData("shop_data@a")]
+    [InlineData("", "--remove-orphans")]
+    public async Task VolumeOfAServiceFromAnotherFile_IsKept_UnlessOrphansAreMeant(string left, params string[] flags)
+    {
+        Services(Database, "volumes: {data: }");
+        await DoAsync(Up);
+        Services("reader: {image: x, volumes: ['data:/data:ro']}", "volumes: {data: }");
+        _volumes.Add("shop_data", "a", "shop_db.1", Ours);
+
+        await DoAsync([.. Down, .. flags]);
+
+        Assert.Equal(left, _volumes.Left);
+    }
+
     [Fact]
     public async Task PerSlotVolumes_AreRemoved_AlsoThoseOfFormerSlots()
     {
