@@ -17,6 +17,8 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
 
     public IReadOnlyList<string>? NestedVolumes => inner.NestedVolumes;
 
+    public IReadOnlyList<string>? UnmountedVolumes => inner.UnmountedVolumes;
+
     public Readiness.IPortScanner? PortScanner => inner.PortScanner;
 
     public string HealthOutput => inner.HealthOutput;

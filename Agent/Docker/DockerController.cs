@@ -41,6 +41,8 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
 
     public IReadOnlyList<string>? NestedVolumes { get; private set; }
 
+    public IReadOnlyList<string>? UnmountedVolumes { get; private set; }
+
     public IPortScanner? PortScanner => engine.Routing.ChecksPorts
         ? new ContainerPortScanner(InspectAsync, engine.Routing, container => overlay?.ProxyTargetOf(container))
         : null;
@@ -342,6 +344,7 @@ internal sealed partial class DockerController(SwarmTask task, TaskFiles files, 
                 var id = await _names.ResolveAsync(cancellationToken);
                 var container = await _containers.InspectContainerAsync(id, cancellationToken);
                 NestedVolumes ??= ImageVolumeCheck.NestedAmong(_spec, container.Config?.Volumes?.Keys ?? []);
+                UnmountedVolumes ??= ImageVolumeCheck.UnmountedAmong(_spec, container.Config?.Volumes?.Keys ?? []);
                 return container;
             }
             catch (DockerApiException e) when (e.StatusCode == HttpStatusCode.NotFound)

@@ -9,7 +9,7 @@ namespace SwarmOrleans.Agent.Docker;
 /// </summary>
 internal static class ImageVolumeCheck
 {
-    private const int MaxNested = 10;
+    private const int MaxReported = 10;
     private const int MaxPathLength = 1024;
 
     /// <summary>Those of an image's VOLUME paths that hide a part of a named volume or bind mount (VOL-21).</summary>
@@ -17,7 +17,16 @@ internal static class ImageVolumeCheck
     [
         .. AnonymousVolumes.Unmounted(spec, declared)
             .Where(path => path.Length <= MaxPathLength && AnonymousVolumes.MountAbove(spec, path) is not null)
-            .Take(MaxNested),
+            .Take(MaxReported),
+    ];
+
+    /// <summary>Those of an image's VOLUME paths whose volumes belong to the container alone.</summary>
+    public static List<string> UnmountedAmong(ContainerSpec spec, IEnumerable<string> declared) =>
+    [
+        .. AnonymousVolumes.Unmounted(spec, declared)
+            .Except(AnonymousVolumes.ImageTargetsOf(spec))
+            .Where(path => path.Length <= MaxPathLength)
+            .Take(MaxReported),
     ];
 
     /// <exception cref="ImageVolumesException">The task does not mount the volumes that its image declares.</exception>

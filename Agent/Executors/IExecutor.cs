@@ -51,6 +51,9 @@ public interface ITaskController : IAsyncDisposable
     /// <summary>The volumes of its image that are below its own mounts; null while that is not known.</summary>
     IReadOnlyList<string>? NestedVolumes => null;
 
+    /// <summary>The volumes of its image that end with its container; null while that is not known.</summary>
+    IReadOnlyList<string>? UnmountedVolumes => null;
+
     /// <summary>Null if the task is ready whatever its routed ports do.</summary>
     Readiness.IPortScanner? PortScanner => null;
 

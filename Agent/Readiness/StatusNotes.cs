@@ -55,6 +55,14 @@ internal static class StatusNotes
         }
     }
 
+    public static void SetUnmountedVolumes(SwarmTaskStatus previous, SwarmTaskStatus next, IReadOnlyList<string>? paths)
+    {
+        if (next.UnmountedVolumes.Count == 0)
+        {
+            next.UnmountedVolumes.AddRange(paths ?? previous.UnmountedVolumes);
+        }
+    }
+
     /// <summary>The message changes only for a task that an earlier release has started without that report.</summary>
     public static void SetNestedVolumes(SwarmTaskStatus previous, SwarmTaskStatus next, IReadOnlyList<string>? paths)
     {

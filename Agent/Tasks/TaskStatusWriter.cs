@@ -167,6 +167,7 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
         StatusNotes.SetListened(_status, status, _first?.HasPassed == true);
         StatusNotes.SetHealthOutput(_status, status, _controller?.HealthOutput ?? "");
         StatusNotes.SetNestedVolumes(_status, status, _controller?.NestedVolumes);
+        StatusNotes.SetUnmountedVolumes(_status, status, _controller?.UnmountedVolumes);
     }
 
     private void PublishNews(SwarmTaskStatus status)

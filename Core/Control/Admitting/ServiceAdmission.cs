@@ -38,6 +38,8 @@ internal static class ServiceAdmission
         WorkingTaskRules.RequireRestartable,
         WorkingTaskRules.WarnOfWait,
         FailedRevisionRule.Apply,
+        DatabaseRules.RequireKeptData,
+        DatabaseRules.RequireOneServerPerShare,
         DataRules.WarnOfInterruptions,
         DataRules.WarnOfLeftVolumes,
         DroppedLabelRule.Apply,

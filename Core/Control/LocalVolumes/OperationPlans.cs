@@ -167,6 +167,7 @@ internal static class OperationPlans
 
         RequireAgent(view, unit.NodeId);
         AddUsers(operation, view);
+        RequireRoomToStartAgain(operation, view);
         return operation;
     }
 

@@ -10,6 +10,8 @@ namespace SwarmOrleans.Control;
 /// </summary>
 public static class RenamedServices
 {
+    private const string ShareLabel = $"{NodeCapabilities.SettingLabelPrefix}share-volumes";
+
     /// <summary>
     /// Refuses a new service that writes a volume where a service does that is no longer in the files.
     /// </summary>
@@ -35,11 +37,14 @@ public static class RenamedServices
             {
                 if (SharedSource(spec, orphan.Spec) is { } source)
                 {
+                    var both = spec.Task.Project is null
+                        ? $"allow both with the service label {ShareLabel}=true"
+                        : "keep both by deploying their files together";
                     throw UseCaseException.Precondition(
                         $"service {spec.Annotations.Name} would write {VolumeLocation.TitleOf(source)} beside "
                         + $"{orphan.Spec.Annotations.Name}, which is no longer in the files and still runs; "
                         + "remove that one with \"compose up --remove-orphans\" or \"stack deploy --prune\", "
-                        + "or allow both with the service label swarmorleans.share-volumes=true");
+                        + $"or {both}");
                 }
             }
         }
@@ -80,7 +85,14 @@ public static class RenamedServices
         ImageReference.TryParse(container.Image)?.Repository ?? container.Image;
 
     private static bool IsSoleWriter(ServiceSpec spec) =>
-        !Services.IsJob(spec) && spec.Task?.Placement?.ShareVolumes != true && WrittenMounts(spec).Any();
+        !Services.IsJob(spec) && !AsksToShare(spec) && WrittenMounts(spec).Any();
+
+    // A request still has its settings as labels, and "compose up" adds this one by itself.
+    private static bool AsksToShare(ServiceSpec spec)
+    {
+        var hasLabel = bool.TryParse(spec.Annotations.Labels.GetValueOrDefault(ShareLabel), out var value) && value;
+        return spec.Task?.Placement?.ShareVolumes == true || (hasLabel && spec.Task?.Project is null);
+    }
 
     private static bool IsWriting(StoreView view, Service service)
     {
@@ -109,21 +121,16 @@ public static class RenamedServices
 /// <summary>Another service with the same command on the same volume.</summary>
 internal sealed record Twin(Service Service, string Volume)
 {
-    private static readonly string[] Servers = ["postgres", "mysqld", "mariadbd", "mongod"];
-    private static readonly string[] Directories = ["/var/lib/postgresql", "/var/lib/mysql", "/data/db"];
-
     /// <summary>It runs an image's server on its usual directory. An older agent may have started both.</summary>
     public bool IsOnDatabase
     {
         get
         {
             var container = Service.Spec.Task.Container;
-            var program = container.Command.Concat(container.Args).FirstOrDefault();
-            var isServer = program is null or ['-', ..] || Servers.Contains(program);
             var targets = container.Mounts.Where(mount => mount.Source == Volume).Select(mount => mount.Target);
-            return isServer
-                && !container.Env.Any(variable => variable.StartsWith("PGDATA=", StringComparison.Ordinal))
-                && targets.Any(target => Directories.Any(usual => target.StartsWith(usual, StringComparison.Ordinal)));
+            return DatabaseImages.MayRunServer(container)
+                && DatabaseImages.DataVariableOf(container) is null
+                && targets.Any(DatabaseImages.IsUsualDirectory);
         }
     }
 

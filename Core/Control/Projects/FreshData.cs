@@ -32,9 +32,12 @@ internal static class FreshData
                 continue;
             }
 
-            foreach (var dependency in DependenciesOf(view, spec))
+            var dependencies = spec.DependsOn.Count > 0
+                ? DependenciesOf(view, spec)
+                : StatefulServicesAt(view, request.Name, completion).Where(other => other != name);
+            foreach (var dependency in dependencies)
             {
-                if (changes[dependency].Any(GetsOtherData) || HasNewerData(view, dependency, completion))
+                if (HasOtherData(view, dependency, changes[dependency].FirstOrDefault(), completion))
                 {
                     repeated.Add(name);
                     break;
@@ -76,28 +79,45 @@ internal static class FreshData
         return reached;
     }
 
-    private static bool GetsOtherData(PlannedService change) =>
-        change.Stored is null || !SourcesOf(change.Stored.Spec).IsSubsetOf(SourcesOf(change.Spec));
-
-    private static HashSet<string> SourcesOf(ServiceSpec spec)
+    // Without dependencies, a migration may have worked on any of them.
+    private static IEnumerable<string> StatefulServicesAt(StoreView view, string stack, DateTimeOffset time)
     {
-        var mounts = (spec.Task.Container?.Mounts ?? []).Where(UpdateOrders.IsWritableVolume);
-        return [.. mounts.Select(mount => mount.Source)];
+        var releases = view.ReleasesOf(stack);
+        if (releases.Count == 0)
+        {
+            return [];
+        }
+
+        var release = releases.LastOrDefault(kept => kept.StartedAt.ToDateTimeOffset() <= time) ?? releases[0];
+        return (view.Find<ReleaseSpecs>(release.Id)?.Services ?? [])
+            .Where(released => WritableMountsOf(released.Spec).Any())
+            .Select(released => released.Spec.Annotations.Name);
     }
 
-    // A move or a restore keeps a claim, and giving up a volume's data removes it.
-    private static bool HasNewerData(StoreView view, string name, DateTimeOffset completion)
+    // A claim outlives its service, a move and a restore. Giving up a volume's data removes it.
+    private static bool HasOtherData(StoreView view, string name, PlannedService? change, DateTimeOffset completion)
     {
-        if (view.FindByName<Service>(name) is not { } service)
+        var stored = view.FindByName<Service>(name);
+        if ((change?.Spec ?? stored?.Spec) is not { } next)
         {
             return false;
         }
 
-        var claims = view.LocalVolumes.ClaimsBy(service.Spec.Annotations.Name)
+        var sources = WritableMountsOf(next).Select(mount => mount.Source).ToHashSet();
+        var claims = view.LocalVolumes.ClaimsBy(next.Annotations.Name)
             .Where(claim => claim.Role == VolumeClaim.Types.Role.Writer)
             .ToList();
-        return IsNewer(service.Meta) || (claims.Count > 0 && claims.TrueForAll(claim => IsNewer(claim.Meta)));
+        if (stored is null || IsNewer(stored.Meta))
+        {
+            return !claims.Exists(claim => !IsNewer(claim.Meta) && sources.Contains(claim.Volume));
+        }
+
+        var losesVolume = WritableMountsOf(stored.Spec).Any(mount => !sources.Contains(mount.Source));
+        return losesVolume || (claims.Count > 0 && claims.TrueForAll(claim => IsNewer(claim.Meta)));
 
         bool IsNewer(Meta meta) => meta.CreatedAt?.ToDateTimeOffset() > completion;
     }
+
+    private static IEnumerable<Mount> WritableMountsOf(ServiceSpec spec) =>
+        (spec.Task.Container?.Mounts ?? []).Where(UpdateOrders.IsWritableVolume);
 }

@@ -59,16 +59,20 @@ public static class DataWarnings
             yield break;
         }
 
-        foreach (var mount in service.ActiveSpec().Task.Container?.Mounts ?? [])
+        var dropped = view.Tasks.OfService(service.Id)
+            .Where(task => AnonymousPathsOf(task).Any() && IsReplaced(task, change.NewSpec))
+            .SelectMany(AnonymousPathsOf);
+        foreach (var path in dropped.Distinct())
         {
-            var isAnonymous = mount is { Type: Mount.Types.Type.Volume, Source.Length: 0, Readonly: false };
-            if (isAnonymous && view.Tasks.OfService(service.Id).Any(task => IsReplaced(task, change.NewSpec)))
-            {
-                yield return $"{mount.Target} in {change.Name} is an anonymous volume, so new tasks start without "
-                    + "its data, which is deleted with the old containers; to keep data, mount a named volume";
-            }
+            yield return $"{path} in {change.Name} is an anonymous volume, so new tasks start without "
+                + "its data, which is deleted with the old containers; to keep data, mount a named volume";
         }
     }
+
+    private static IEnumerable<string> AnonymousPathsOf(SwarmTask task) => (task.Spec.Container?.Mounts ?? [])
+        .Where(mount => mount is { Type: Mount.Types.Type.Volume, Source.Length: 0, Readonly: false })
+        .Select(mount => mount.Target)
+        .Concat(task.Status?.UnmountedVolumes ?? []);
 
     private static IEnumerable<string> OfSkippedRun(StoreView view, StackChange change, Release target)
     {
@@ -101,7 +105,7 @@ public static class DataWarnings
             .Any(released => released.ServiceId == task.ServiceId && NormalSpec.Equal(released.Spec.Task, task.Spec));
     }
 
-    private static bool IsReplaced(SwarmTask task, ServiceSpec? next)
+    internal static bool IsReplaced(SwarmTask task, ServiceSpec? next)
     {
         if (!SkippedRuns.IsRunning(task) || next?.Schedule is not null)
         {

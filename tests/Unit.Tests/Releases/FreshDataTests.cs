@@ -1,3 +1,4 @@
+using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
 using static SwarmOrleans.Tests.Unit.Releases.ReleaseWorld;
@@ -57,6 +58,53 @@ public sealed class FreshDataTests
         var warnings = deployed.Warnings;
         Assert.Equal(count, warnings.Count);
         Assert.All(warnings, warning => Assert.Matches("^/data in shop_db is an anonymous volume", warning));
+    }
+
+    [Theory]
+    [InlineData(true, false, 1)]
+    [InlineData(true, true, 2)]
+    [InlineData(false, false, 1)]
+    [InlineData(false, true, 2)]
+    public async Task Migration_RunsAgain_IfItsDatabaseWasRemovedWithItsData(bool depends, bool losesData, int runs)
+    {
+        var specs = Files("good:1", "data");
+        if (!depends)
+        {
+            specs[2].DependsOn.Clear();
+        }
+
+        await _world.DeployAsync([.. specs.Select(spec => spec.Clone())]);
+        var removal = new StoreTransaction().Remove(_world.Service("db"));
+        foreach (var task in _world.View.Tasks.OfService(_world.Service("db").Id))
+        {
+            removal.Remove(task);
+        }
+
+        if (losesData)
+        {
+            removal.Remove(_world.View.LocalVolumes.ClaimsOf("data").Single());
+        }
+
+        _world.Commit(removal);
+        await _world.DeployAsync(specs);
+
+        Assert.Equal(runs, Runs);
+    }
+
+    [Fact]
+    public async Task VolumeOfAnImage_IsWarnedOf_OutsideAProject()
+    {
+        var spec = Files("good:1", "data")[0];
+        spec.Task.Project = null;
+        await _world.DeployAsync(spec.Clone());
+        var task = _world.View.All<SwarmTask>().Single().Clone();
+        task.Status.UnmountedVolumes.AddRange(ImageVolumeCheck.UnmountedAmong(spec.Task.Container, ["/data", "/wal"]));
+        _world.Commit(new StoreTransaction().Update(task));
+        spec.Task.Container.Image = "good:2";
+
+        var deployed = await _world.StartAsync(spec);
+
+        Assert.Matches("^/wal in shop_db is an anonymous volume", Assert.Single(deployed.Warnings));
     }
 
     private static ServiceSpec[] Files(string image, string volume)

@@ -48,7 +48,13 @@ internal static class DataRules
         {
             { Intent: ChangeIntent.Remove or ChangeIntent.Rollback } => Mount,
             { Deployment: null } => $"{Mount}, or run \"swarmctl service rollback {claim.Service}\"",
-            _ => $"{Mount}, or run \"swarmctl stack rollback {proposal.Stack}\"",
+            _ => $"{Mount}, or run \"swarmctl stack rollback {proposal.Stack}{NumberToName(proposal)}\"",
         };
     }
+
+    // Without a number, a rollback passes over a release that has not succeeded.
+    private static string NumberToName(Proposal proposal) =>
+        proposal.View.ReleasesOf(proposal.Stack) is [.., { Outcome: not Release.Types.Outcome.Succeeded } present]
+            ? FormattableString.Invariant($" {present.Number}")
+            : "";
 }

@@ -27,6 +27,7 @@ public sealed class RenamedServiceTests : IAsyncLifetime
     [InlineData("pruned")]
     [InlineData("retained")]
     [InlineData("shared")]
+    [InlineData("labelled")]
     [InlineData("read-only")]
     [InlineData("another path")]
     public void WhatIsMeant_IsAccepted(string intent)
@@ -36,6 +37,7 @@ public sealed class RenamedServiceTests : IAsyncLifetime
         _request.Prune = intent == "pruned";
         _request.RetainedServices.Add(intent == "retained" ? "shop_db" : "shop_pg");
         spec.Task.Placement.ShareVolumes = intent == "shared";
+        spec.Annotations.Labels["swarmorleans.share-volumes"] = intent == "labelled" ? "true" : "false";
         mount.Readonly = intent == "read-only";
         mount.Target += intent == "another path" ? "/backup" : "";
 

@@ -1,0 +1,103 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Releases;
+
+namespace SwarmOrleans.Control;
+
+/// <summary>Refuses the dangers to a database that no agent can avert.</summary>
+internal static class DatabaseRules
+{
+    /// <summary>Its user has mounted a volume, and the rows are in the image's own volume below that.</summary>
+    public static void RequireKeptData(Proposal proposal, Admitted admitted)
+    {
+        if (proposal.Client != ClientKind.Native)
+        {
+            return;
+        }
+
+        foreach (var service in proposal.Written.Where(service => service.Stored is not null))
+        {
+            foreach (var task in proposal.View.Tasks.OfService(service.Next.Id))
+            {
+                if (NestedDatabaseOf(task) is not { } path || service.Next.Spec.Task.Container is not { } next)
+                {
+                    continue;
+                }
+
+                var staysUnmounted = AnonymousVolumes.Unmounted(next, [path]).Count > 0;
+                if (staysUnmounted && DataWarnings.IsReplaced(task, service.ToChange().NewSpec))
+                {
+                    throw UseCaseException.Precondition(
+                        $"this would empty the database of {task.ServiceAnnotations.Name}: {path} is a volume of its "
+                        + "image, and not a part of the mount above it; dump the data, then mount a volume there");
+                }
+            }
+        }
+    }
+
+    /// <summary>An agent does not see a server on another node.</summary>
+    public static void RequireOneServerPerShare(Proposal proposal, Admitted admitted)
+    {
+        foreach (var service in proposal.Written)
+        {
+            var spec = service.Next.Spec;
+            if (ShareOf(spec) is not { } share)
+            {
+                continue;
+            }
+
+            var danger = $"two database servers on the network share {share.Device}, which corrupts the data";
+            var servers = proposal.After.Where(other => ShareOf(other.Spec) == share).ToList();
+            var count = servers.Sum(ServersOf);
+            var before = proposal.View.All<Service>().Where(other => ShareOf(other.Spec) == share).Sum(ServersOf);
+            if (count > Math.Max(1, before))
+            {
+                throw UseCaseException.Precondition(
+                    $"service {spec.Annotations.Name}: there would be {danger}; give each a directory of its own");
+            }
+
+            if (spec.Update?.Order == UpdateConfig.Types.UpdateOrder.StartFirst)
+            {
+                admitted.Warnings.Add($"service {spec.Annotations.Name}: start-first can run {danger}");
+            }
+        }
+    }
+
+    private static string? NestedDatabaseOf(SwarmTask task)
+    {
+        if (task.Spec is not { Project: null, Container: { } container } || task.Status.NestedVolumes.Count == 0)
+        {
+            return null;
+        }
+
+        var hasUsualPlace = DatabaseImages.DataVariableOf(container) is null && !DatabaseImages.HasDataFlag(container);
+        return hasUsualPlace && DatabaseImages.MayRunServer(container)
+            ? task.Status.NestedVolumes.FirstOrDefault(DatabaseImages.IsUsualDirectory)
+            : null;
+    }
+
+    // A global service may be constrained to one node.
+    private static double ServersOf(Service service) => service.Spec.Replicated?.Replicas ?? 1;
+
+    private static Share? ShareOf(ServiceSpec spec)
+    {
+        if (spec.Task?.Container is not { } container || container.Mounts.FirstOrDefault(IsSharedData) is not { } mount)
+        {
+            return null;
+        }
+
+        var isServer = DatabaseImages.HasKnownImage(container) && DatabaseImages.MayRunServer(container);
+        var options = mount.VolumeOptions.DriverConfig.Options;
+        var address = options.GetValueOrDefault("o", "").Split(',').FirstOrDefault(o => o.Split('=')[0] == "addr");
+        var device = options.GetValueOrDefault("device", "").Split('@')[^1].TrimEnd('/');
+        var share = new Share(address, device, mount.VolumeOptions.Subpath, DatabaseImages.DataVariableOf(container));
+        var hasTemplate = $"{address}{device}{share.Subpath}{share.Variable}".Contains("{{", StringComparison.Ordinal);
+        return isServer && !hasTemplate && !DatabaseImages.HasDataFlag(container) ? share : null;
+    }
+
+    private static bool IsSharedData(Mount mount) =>
+        mount.VolumeOptions?.DriverConfig?.Options.GetValueOrDefault("type") is "nfs" or "nfs4" or "cifs"
+        && !mount.Readonly
+        && DatabaseImages.IsUsualDirectory(mount.Target);
+
+    private sealed record Share(string? Address, string Device, string Subpath, string? Variable);
+}

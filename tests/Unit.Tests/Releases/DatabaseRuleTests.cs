@@ -1,0 +1,65 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Store;
+using static SwarmOrleans.Tests.Unit.Releases.ReleaseWorld;
+
+namespace SwarmOrleans.Tests.Unit.Releases;
+
+public sealed class DatabaseRuleTests
+{
+    private const string Data = "/var/lib/postgresql/data";
+
+    private readonly ReleaseWorld _world = new();
+
+    [Theory]
+    [InlineData(":/a", 1, true)]
+    [InlineData(":/a/", 1, true)]
+    [InlineData(":/a", 0, false)]
+    [InlineData(":/b", 1, false)]
+    [InlineData(":/b", 2, true)]
+    [InlineData(":/b{{.Task.Slot}}", 2, false)]
+    public async Task SecondServer_IsRefused_OnTheSameShare(string device, ulong replicas, bool isRefused)
+    {
+        var error = await Record.ExceptionAsync(
+            () => _world.StartAsync(OnShare("db", ":/a", 1), OnShare("other", device, replicas)));
+
+        Assert.Matches(isRefused ? "two database servers" : "^$", error?.Message ?? "");
+    }
+
+    [Fact]
+    public async Task Update_IsRefused_UntilTheImagesVolumeIsMounted()
+    {
+        var spec = Spec("db", "good:1");
+        var mount = new Mount { Type = Mount.Types.Type.Volume, Source = "data", Target = "/var/lib/postgresql" };
+        spec.Task.Project = null;
+        spec.Task.Container.Mounts.Add(mount);
+        await _world.DeployAsync(spec.Clone());
+        var task = _world.View.All<SwarmTask>().Single().Clone();
+        task.Status.NestedVolumes.Add(Data);
+        _world.Commit(new StoreTransaction().Update(task));
+        await _world.StartAsync(spec.Clone());
+        spec.Task.Container.Image = "good:2";
+
+        var error = await Assert.ThrowsAsync<UseCaseException>(() => _world.StartAsync(spec.Clone()));
+        mount.Target = Data;
+        await _world.StartAsync(spec);
+
+        Assert.Matches("would empty the database of shop_db", error.Message);
+        Assert.Equal("good:2", _world.Service("db").Spec.Task.Container.Image);
+    }
+
+    private static ServiceSpec OnShare(string name, string device, ulong replicas)
+    {
+        var driver = new Driver { Options = { ["type"] = "nfs", ["o"] = "addr=192.0.2.1,rw", ["device"] = device } };
+        var spec = Spec(name, "postgres:17");
+        spec.Replicated.Replicas = replicas;
+        spec.Task.Container.Mounts.Add(new Mount
+        {
+            Type = Mount.Types.Type.Volume,
+            Source = name,
+            Target = Data,
+            VolumeOptions = new Mount.Types.VolumeOptions { DriverConfig = driver },
+        });
+        return spec;
+    }
+}
