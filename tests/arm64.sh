@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Starts swarmd as the first manager of a swarm on an emulated ARM machine, with Debian's kernel. Needs Debian, qemu-system-arm and cpio; takes ten minutes.
+# Runs a service with the packaged programs on an emulated ARM machine, with Debian's kernel.
+# Needs Debian, qemu-system-arm and cpio; takes ten minutes. ARM64_PACKAGE names a package that is built already.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 work=$(mktemp -d)
@@ -7,7 +8,11 @@ trap 'rm -rf "$work"' EXIT
 root=$work/root
 mkdir -p "$root"/{proc,sys,dev,tmp,etc} "$work"/apt/{state/lists/partial,cache/archives/partial} "$work/debs"
 
-dotnet publish Node -c Release -r linux-arm64 --self-contained -o "$root/swarmd" -v q
+if [ -z "${ARM64_PACKAGE:-}" ]; then
+  ./package linux-arm64
+  ARM64_PACKAGE=artifacts/packages/swarmorleans_$(dotnet msbuild Node -getProperty:Version)_arm64.deb
+fi
+dpkg-deb -x "$ARM64_PACKAGE" "$root"
 
 # Packages of another architecture, without telling this machine's package manager.
 touch "$work/apt/state/status"
@@ -28,12 +33,15 @@ cat > "$root/init" <<'INIT'
 mount -t proc proc /proc; mount -t sysfs sys /sys; mount -t devtmpfs dev /dev
 ip link set lo up
 echo "$(uname -m) $(uname -r)"
-/swarmd/swarmd -d /state --listen-control-api /state/swarm.sock --hostname arm --election-timeout 3000 --executor process > /log 2>&1 &
+export HOME=/tmp PATH=/bin:/usr/bin:/usr/sbin SWARM_SOCKET=/state/swarm.sock
+swarmd -d /state --listen-control-api /state/swarm.sock --hostname arm --election-timeout 3000 --executor process > /log 2>&1 &
 for i in $(seq 600); do
   sleep 1
   grep -q 'manager .* is ready' /log && { cat /log; echo 'arm64: swarmd is ready'; break; }
   kill -0 $! 2>/dev/null || { wait $!; echo "arm64: swarmd has ended with status $?"; cat /log; break; }
 done
+timeout 200 swarmctl service create --name idle --image none --command sleep --args 600 --detach=false &&
+  echo 'arm64: the service runs'
 poweroff -f
 INIT
 chmod +x "$root/init"
@@ -41,4 +49,4 @@ chmod +x "$root/init"
 
 timeout 900 qemu-system-aarch64 -M virt -cpu cortex-a72 -smp 2 -m 3072 -nographic -no-reboot -nic none \
   -kernel "$work"/kernel/boot/vmlinuz-* -initrd "$work/initrd" -append 'console=ttyAMA0 quiet' | tee "$work/console"
-grep -q 'arm64: swarmd is ready' "$work/console"
+grep -q 'arm64: the service runs' "$work/console"

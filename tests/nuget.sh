@@ -52,4 +52,7 @@ done
 sed -i "s|new SwarmClient()|new SwarmClient([\"127.0.0.1:24242\"], \"$work/login\")|" "$work/sample/Program.cs"
 (cd "$work" && dotnet build sample -v q -nologo -o "$work/bin")
 [ "$(SWARM_SOCKET=$work/none dotnet "$work/bin/Sample.dll")" = hello ] || { echo 'nuget: the sample fails over mTLS' >&2; exit 1; }
+mkdir "$work/shop"
+echo 'services: {api: {image: none, entrypoint: sleep 600, network_mode: host}}' > "$work/shop/compose.yaml"
+env -C "$work/shop" "$work/tools/swarmctl" compose up --wait --no-push-local --resolve-image never
 echo 'the packages install and work'
