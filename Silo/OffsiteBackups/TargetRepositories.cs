@@ -148,7 +148,7 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
         {
             throw new ResticException(
                 ResticError.Other,
-                $"this manager finds no backups at {target.Access.Url}; mount it, "
+                $"this manager finds no backups at {target.Access.Url}; make its disk or bucket available, "
                 + "or begin again with \"swarmctl backup enable\"")
             {
                 IsAboutRepository = false,

@@ -58,8 +58,9 @@ internal static class PortFlags
                 var published = Of(spec).Ports.FirstOrDefault(port => port.PublishedPort == named.TargetPort);
                 if (named.PublishedPort == 0 && published is not null && published.TargetPort != named.TargetPort)
                 {
+                    var pair = $"{published.PublishedPort}:{published.TargetPort}/{published.Protocol}";
                     throw new CommandException(
-                        $"{field}: {text} is a published port; name its target port, {published.TargetPort}");
+                        $"{field}: {text} is a published port; name it with its target, {pair.ToLowerInvariant()}");
                 }
 
                 throw new CommandException($"{field}: the service does not publish {text}");

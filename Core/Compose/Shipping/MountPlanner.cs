@@ -107,7 +107,8 @@ internal sealed class MountPlanner(Project project, IReadOnlyList<BindMount> mou
     {
         if (kind is MountKind.Bound or MountKind.AnyNode)
         {
-            return kind == MountKind.Bound ? Bind(mount) : "bound from the node that runs the task";
+            var text = kind == MountKind.Bound ? Bind(mount) : "bound from the node that runs the task";
+            return mount.IsVolume ? $"{text}, unless volume {mount.Mount.Source} exists with another device" : text;
         }
 
         if (mount is { Type: SourceType.Missing, Mount.BindOptions: null or { Createmountpoint: false } })

@@ -62,7 +62,7 @@ public static class AccessPolicy
     {
         Operation.None => "this operation has no authorization rule",
         Operation.UseEngine => "the engine's containers, images and volumes are available on unix sockets only",
-        Operation.Administer => "this operation is available on the control socket only",
+        Operation.Administer => "this operation is available on the control socket only; run it on a manager",
         Operation.Exec when caller is { Role: CallerRole.Operator or CallerRole.Deployer } => $"token {caller.Name} was created without --exec",
         _ when caller is { Role: CallerRole.Deployer } => NotForDeployers,
         _ => caller is { Role: CallerRole.ReadOnly } ? $"login {caller.Name} is read-only" : "the caller has no known role",

@@ -132,6 +132,12 @@ public static class RestoreRows
             plan.Warnings.Add(
                 $"the database in {row.Title()} gets the users and passwords of its backup; "
                 + "set again any password that has changed since, or clients and backups cannot log in");
+            if (RestoreFacts.LoaderOf(view, row)?.Endpoint?.Ports.Count > 0)
+            {
+                plan.Warnings.Add(
+                    $"the database in {row.Title()} has a published port, and its administrators can write during "
+                    + "the load; stop such clients outside the swarm");
+            }
         }
     }
 

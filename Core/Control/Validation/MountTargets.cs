@@ -15,7 +15,7 @@ internal static class MountTargets
         }
 
         var added = container.Mounts.Select(mount => mount.Target).Except(former.Mounts.Select(mount => mount.Target));
-        if (added.FirstOrDefault(IsRelative) is not { } target || view.All<Node>().Any(IsWindows))
+        if (added.FirstOrDefault(IsRelative) is not { } target || view.All<Node>().Any(MayAccept))
         {
             return;
         }
@@ -27,5 +27,6 @@ internal static class MountTargets
     private static bool IsRelative(string target) =>
         !target.StartsWith('/') && !target.StartsWith("{{", StringComparison.Ordinal);
 
-    private static bool IsWindows(Node node) => node.Description?.Platform?.Os == "windows";
+    private static bool MayAccept(Node node) =>
+        node.Description?.Platform?.Os == "windows" || node.Description.RunsProcesses();
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
 
@@ -43,7 +44,7 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
         var states = await StackState.ReadByIdAsync(
             globals.Connect(result), [.. found.Select(s => s.Id)], cancellationToken);
         var listed = states.SelectMany(
-            state => result.GetValue(_all) ? state.Tasks : state.Latest,
+            state => result.GetValue(_all) ? state.Tasks : CurrentOf(state),
             (state, task) => ContainerRow.WithLoss(task, state));
         var tasks = TaskTable.Sort(listed.Where(task => HasStatus(result, task) ?? true)).ToList();
         if (globals.IsJson(result))
@@ -64,6 +65,10 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
         }
     }
 
+    // In a start-first update, the old task serves beside the latest one.
+    private static IEnumerable<SwarmTask> CurrentOf(ServiceState state) =>
+        state.Latest.UnionBy(state.Tasks.Where(task => task.IsServing() && task.IsWanted()), task => task.Id);
+
     // Null without the flag.
     private bool? HasStatus(ParseResult result, SwarmTask task) =>
         result.GetValue(_status) is { Length: > 0 } states ? states.Contains(ContainerRow.StateOf(task)) : null;
@@ -81,7 +86,7 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
         var rows = new List<Dictionary<string, object?>>();
         foreach (var state in states.OrderBy(state => state.Name, StringComparer.Ordinal))
         {
-            foreach (var task in TaskTable.Sort(state.Latest.Select(task => ContainerRow.WithLoss(task, state))))
+            foreach (var task in TaskTable.Sort(CurrentOf(state).Select(task => ContainerRow.WithLoss(task, state))))
             {
                 if (HasStatus(result, task) ?? (result.GetValue(_all) || ContainerRow.IsUp(task)))
                 {

@@ -61,6 +61,20 @@ internal static class ForeignRules
         }
     }
 
+    /// <summary>The first label of a middleware that is no access rule, such as one for headers.</summary>
+    public static string? IgnoredMiddlewareOf(ServiceSpec spec)
+    {
+        if (!spec.IsRouted())
+        {
+            return null;
+        }
+
+        return spec.Annotations.Labels.Keys.Concat(spec.Task?.Container?.Labels.Keys ?? [])
+            .Where(key => PartsOf(key) is ["traefik", _, "middlewares", _, not "chain", ..])
+            .Where(key => KindOf(PartsOf(key)[4..]) is null)
+            .Min(StringComparer.Ordinal);
+    }
+
     private static string[] PartsOf(string key) => key.ToLowerInvariant().Split('.');
 
     private static Kind? KindOf(string key, string value, HashSet<string> defined) => PartsOf(key) switch

@@ -51,6 +51,11 @@ internal static class ProtectionWarnings
 
             admitted.Warnings.AddRange(ForeignRules.Of(spec).Select(
                 rule => $"service {spec.Annotations.Name}: {rule.Cause}; {rule.Advice}"));
+            if (ForeignRules.IgnoredMiddlewareOf(spec) is { } label)
+            {
+                admitted.Warnings.Add(
+                    $"service {spec.Annotations.Name}: the ingress proxy ignores Traefik's middlewares, as in {label}");
+            }
         }
     }
 

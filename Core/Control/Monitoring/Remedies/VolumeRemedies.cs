@@ -118,6 +118,13 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
             yield return Claim(previous.Id, lead).Losing(Newer);
         }
 
+        if (view.LocalVolumes.Copy(_nodeId, claims[0].Volume) is { Warning.Length: > 0 })
+        {
+            var mount = $"if the data of {_volumes} still exists, mount its disk on {_node} and restart the engine; "
+                + "once the service has it, \"swarmctl volume claim\" dismisses this";
+            yield return Remedy.Manual(mount).Losing(Newer);
+        }
+
         var restore = $"choose a backup from before that start in \"swarmctl backup ls {_volumes}\", and restore it";
         yield return Remedy.Manual(restore).Losing(Newer).If(LastBackupOf(claims[0]) is not null);
         yield return Claim(_nodeId).Losing(Older);

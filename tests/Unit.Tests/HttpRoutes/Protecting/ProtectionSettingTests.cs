@@ -71,6 +71,7 @@ public sealed class ProtectionSettingTests : CommandLineTest
         Assert.Equal(advice is not null, LastError.Contains(advice ?? "ignores the label"));
         Assert.DoesNotContain("hunter2", LastError);
         await DoAsync("service", "update", "a", "--route", $"{Basic},allow=::1");
+        Assert.Equal(label.Contains("compress"), LastError.Contains("ignores Traefik's middlewares"));
         Assert.DoesNotContain("ignores the label", LastError);
     }
 
