@@ -10,5 +10,5 @@ internal sealed class TrafficService(TrafficRequests requests) : TrafficControl.
 {
     public override Task<TrafficEncryption> SetTrafficEncryption(
         SetTrafficEncryptionRequest request, ServerCallContext context) =>
-        UseCaseErrors.AnswerAsync(() => requests.SetAsync(request.Enabled, context.CancellationToken));
+        UseCaseErrors.AnswerAsync(() => requests.SetAsync(request.Enabled, request.Force, context.CancellationToken));
 }

@@ -13,7 +13,7 @@ public sealed class TrafficRequests(ISwarmStore store, TimeProvider time)
 
     /// <summary>Stores the setting, and waits until the nodes have switched.</summary>
     /// <exception cref="UseCaseException">They cannot, or have not in time.</exception>
-    public async Task<TrafficEncryption> SetAsync(bool enabled, CancellationToken cancellationToken)
+    public async Task<TrafficEncryption> SetAsync(bool enabled, bool force, CancellationToken cancellationToken)
     {
         var version = await store.DecideAsync(await store.ViewAsync(cancellationToken), Request, cancellationToken);
         var begin = time.GetTimestamp();
@@ -21,6 +21,12 @@ public sealed class TrafficRequests(ISwarmStore store, TimeProvider time)
         {
             var view = store.Current;
             var state = view.Cluster?.TrafficEncryption ?? new TrafficEncryption();
+            if (view.Version >= version && !enabled && state is { Enabled: true, Refusal.Length: > 0 })
+            {
+                throw UseCaseException.Precondition(
+                    $"traffic stays encrypted, unless you add --force; unencrypted, {state.Refusal}");
+            }
+
             if (view.Version >= version && !state.IsSwitching)
             {
                 return OutcomeOf(view, state, enabled);
@@ -37,7 +43,7 @@ public sealed class TrafficRequests(ISwarmStore store, TimeProvider time)
         }
 
         StoreTransaction Request(StoreView view) => new StoreTransaction()
-            .Update(new Cluster(view.Cluster) { TrafficEncryption = TrafficSwitch.Request(view, enabled) });
+            .Update(new Cluster(view.Cluster) { TrafficEncryption = TrafficSwitch.Request(view, enabled, force) });
     }
 
     private static TrafficEncryption OutcomeOf(StoreView view, TrafficEncryption state, bool enabled)

@@ -13,12 +13,14 @@ public static class TrafficSwitch
 
     /// <summary>The state after a user's request.</summary>
     /// <exception cref="UseCaseException">A node cannot encrypt.</exception>
-    public static TrafficEncryption Request(StoreView view, bool enabled)
+    public static TrafficEncryption Request(StoreView view, bool enabled, bool force = false)
     {
         var state = view.Cluster?.TrafficEncryption ?? new TrafficEncryption();
         if (state.Enabled == enabled)
         {
-            return state.IsSwitching ? state : new TrafficEncryption { Enabled = enabled, Phase = state.Phase };
+            return state.IsSwitching
+                ? new TrafficEncryption(state) { Force = state.Force || force }
+                : new TrafficEncryption { Enabled = enabled, Phase = state.Phase };
         }
 
         if (enabled)
@@ -31,7 +33,7 @@ public static class TrafficSwitch
         }
 
         var phase = (TrafficPhase)Math.Clamp((int)state.Phase, (int)TrafficPhase.Accepting, (int)TrafficPhase.Sending);
-        return new TrafficEncryption { Enabled = enabled, Phase = phase, IsSwitching = true };
+        return new TrafficEncryption { Enabled = enabled, Phase = phase, IsSwitching = true, Force = force };
     }
 
     /// <summary>What the nodes test once all are in the phase; null if nothing.</summary>
@@ -68,6 +70,14 @@ public static class TrafficSwitch
         }
 
         var warnings = reports.SelectMany(report => report.Warnings);
+        if (state is { Enabled: false, Phase: TrafficPhase.Sending, Force: false } && warnings.Any())
+        {
+            // These paths fail without the tunnels, which still carry all traffic.
+            next.Refusal = Join(warnings);
+            next.Enabled = true;
+            return next;
+        }
+
         if (state.Phase == (state.Enabled ? TrafficPhase.On : TrafficPhase.Off))
         {
             next.IsSwitching = false;

@@ -59,6 +59,19 @@ public sealed class TrafficSwitchTests : MonitoredTest
         Assert.Equal(expected, next.Phase);
     }
 
+    [Theory]
+    [InlineData(false, TrafficPhase.Sending)]
+    [InlineData(true, TrafficPhase.Accepting)]
+    public void FailedPlainPath_KeepsTheTunnels_UnlessForced(bool force, TrafficPhase expected)
+    {
+        Save(new TrafficEncryption { Enabled = true, Phase = TrafficPhase.On });
+        var report = new TrafficReport { NodeId = "a", Warnings = { "a cannot reach b" } };
+
+        var next = TrafficSwitch.Next(View, TrafficSwitch.Request(View, enabled: false, force), [report]);
+
+        Assert.Equal((!force, expected), (next.Enabled, next.Phase));
+    }
+
     [Fact]
     public void OlderAgent_AndANewOneWithoutWireGuard_GetNoSession()
     {
