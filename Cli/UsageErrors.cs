@@ -14,9 +14,13 @@ internal static class UsageErrors
         var help = $"see '{path} --help'";
         string Hint(string typed, IEnumerable<string> names) => Compose.Grammars.Spelling.Nearest(typed, names) is { } nearest ? $"did you mean \"{nearest}\"?" : help;
 
+        // The nearest to --no-recreate would be its opposite, --force-recreate.
+        IEnumerable<string> AlikeFlags(string typed) => FlagsOf(command).Where(
+            name => !typed.StartsWith("--no-", StringComparison.Ordinal) || name is ['-', '-', 'n', 'o', ..]);
+
         return (FlagTakenAsArgument(parsed) ?? (parsed is { Errors.Count: > 0, UnmatchedTokens: [var first, ..] } ? first : null)) switch
         {
-            ['-', _, ..] word when word.Split('=')[0] is var flag => $"unknown flag \"{flag}\" for \"{path}\"; {Hint(flag, FlagsOf(command))}",
+            ['-', _, ..] word when word.Split('=')[0] is var flag => $"unknown flag \"{flag}\" for \"{path}\"; {Hint(flag, AlikeFlags(flag))}",
             { } word when command.Subcommands.Count > 0 =>
                 $"unknown command \"{word}\" for \"{path}\"; {Hint(word, command.Subcommands.Where(c => !c.Hidden).SelectMany(c => c.Aliases.Prepend(c.Name)))}",
             { } word => $"unexpected argument \"{word}\"; {help}",

@@ -145,6 +145,13 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
 
         var reader = needsFiles ? await input.OpenAsync(result, [], cancellationToken) : null;
         var files = reader?.Read(readsContent: false);
+        if (files is not null && named.Intersect(files.Services.All).Except(files.Services.Enabled).Any())
+        {
+            // Naming a service enables its profile.
+            var enabled = named.Intersect(files.Services.All).Union(files.Services.Enabled);
+            files = reader!.Naming([.. enabled]).Read(readsContent: false);
+        }
+
         var name = files?.Name ?? await input.ReadNameAsync(result, cancellationToken);
         var services = await StackState.ReadAsync(globals.Connect(result), name, cancellationToken);
         return new DeployedProject(name, services, files);

@@ -19,7 +19,9 @@ internal static class StackReport
     /// <summary>A warning if a service keeps its image although the tag may have moved.</summary>
     public static IEnumerable<string> UncheckedTags(DeployStackRequest request, DeployStackResponse response)
     {
-        var tagged = request.Services.Where(s => !s.Task.Container.Image.Contains('@', StringComparison.Ordinal)).Select(s => s.Annotations.Name);
+        var tagged = request.Services.Where(s => !s.Task.Container.Image.Contains('@', StringComparison.Ordinal))
+            .Where(s => !SwarmImage.IsNamedBy(s.Task.Container.Image))
+            .Select(s => s.Annotations.Name);
         var kept = response.Changes.Where(c => c.OldSpec?.Task.Container is { } old && old.Image == c.NewSpec?.Task.Container.Image).Select(c => c.Name);
         return request.ResolveImage != DeployStackRequest.Types.ResolveImage.Always && tagged.Intersect(kept).Any()
             ? ["image tags were not checked for new versions; use --resolve-image always"]

@@ -31,6 +31,9 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
         return Normalize(written) is { Length: > 0 } name ? name : throw new InvalidValueException("project name", written, "has no letter or digit; set one with -p");
     }
 
+    /// <summary>A reader of the same files, as if the command had named these services.</summary>
+    public ProjectReader Naming(IReadOnlyList<string> services) => new(source with { Services = services }, files);
+
     /// <param name="readsContent">False to leave the files of secrets and configs unread.</param>
     /// <exception cref="StackFileException">A file is invalid.</exception>
     public Project Read(bool readsContent = true)

@@ -37,6 +37,7 @@ internal static class ServiceAdmission
         Restoring.RunHolds.RefuseNewJobs,
         WorkingTaskRules.RequireRestartable,
         WorkingTaskRules.WarnOfWait,
+        RolledBackScaleRule.Apply,
         FailedRevisionRule.Apply,
         DatabaseRules.RequireKeptData,
         DatabaseRules.RequireOneServerPerShare,

@@ -173,7 +173,7 @@ public static class DataWarnings
     {
         null => "no volume, unless its image declares one",
         { Type: Mount.Types.Type.Tmpfs } => "no volume",
-        _ when mount.Source.Length == 0 || AnonymousVolumes.IsAnonymous(mount) => "a new anonymous volume",
+        _ when mount.Source.Length == 0 || AnonymousVolumes.IsAnonymous(mount) => "an anonymous volume",
         { VolumeOptions.Subpath: { Length: > 0 } subpath } => $"{subpath} in {VolumeLocation.TitleOf(mount.Source)}",
         _ => VolumeLocation.TitleOf(mount.Source),
     };

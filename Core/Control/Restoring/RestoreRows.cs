@@ -115,7 +115,8 @@ public static class RestoreRows
         if (row.Progress.BackupOf != row.Volume && row.Progress.UserIds.Count == 0)
         {
             plan.Warnings.Add(
-                $"the backup is a command's output, so {row.Title()} gets the file {BackupNames.DumpFile}");
+                $"the backup is a command's output, so {row.Title()} gets the file {BackupNames.DumpFile}; "
+                + "to load it instead, deploy the database first");
             return;
         }
 

@@ -75,6 +75,15 @@ public sealed class ComposeDownTests : ComposeTest
     }
 
     [Fact]
+    public async Task NamedServiceOfAProfile_LosesItsVolume()
+    {
+        Services("db: {image: x, profiles: [debug], volumes: ['data:/data']}", "volumes: {data: }");
+        _volumes.Add("shop_data", "a", "shop_db.1", Ours);
+
+        Says("Removed volume shop_data on a", await DoAsync([.. Down, "db"]));
+    }
+
+    [Fact]
     public async Task PerSlotVolumes_AreRemoved_AlsoThoseOfFormerSlots()
     {
         Services(Database, "volumes: {data: {name: '{{.Service.Name}}-{{.Task.Slot}}'}}");

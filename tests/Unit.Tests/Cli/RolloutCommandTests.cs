@@ -138,4 +138,15 @@ public sealed class RolloutCommandTests : CommandLineTest
 
     private Task<ReconcileResult> ReconcileAsync(string id) =>
         new ServiceRunner(World.Store, new RandomIdSource(new Random(3)), World.Time).ReconcileAsync(id, ControlWorld.Stop);
+
+    [Fact]
+    public async Task RollbackToNoReplicas_SaysSo()
+    {
+        await DoAsync("service", "create", "--name", "web", "--image", "x", "--replicas", "0");
+        await DoAsync("service", "scale", "web=2");
+
+        await DoAsync("service", "rollback", "web");
+
+        Assert.Matches("stops all its tasks; \"swarmctl service scale web=2\"", LastError);
+    }
 }

@@ -38,6 +38,9 @@ public sealed class DatabaseRuleTests
         task.Status.NestedVolumes.Add(Data);
         _world.Commit(new StoreTransaction().Update(task));
         await _world.StartAsync(spec.Clone());
+        var idle = spec.Clone();
+        idle.Replicated.Replicas = 0;
+        await Assert.ThrowsAsync<UseCaseException>(() => _world.StartAsync(idle));
         spec.Task.Container.Image = "good:2";
 
         var error = await Assert.ThrowsAsync<UseCaseException>(() => _world.StartAsync(spec.Clone()));

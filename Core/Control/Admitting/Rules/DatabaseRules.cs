@@ -14,7 +14,7 @@ internal static class DatabaseRules
             return;
         }
 
-        foreach (var service in proposal.Written.Where(service => service.Stored is not null))
+        foreach (var service in proposal.Services.Where(service => !service.Next.PendingDelete))
         {
             foreach (var task in proposal.View.Tasks.OfService(service.Next.Id))
             {
@@ -24,7 +24,7 @@ internal static class DatabaseRules
                 }
 
                 var staysUnmounted = AnonymousVolumes.Unmounted(next, [path]).Count > 0;
-                if (staysUnmounted && DataWarnings.IsReplaced(task, service.ToChange().NewSpec))
+                if (staysUnmounted && Ends(service, task))
                 {
                     throw UseCaseException.Precondition(
                         $"this would empty the database of {task.ServiceAnnotations.Name}: {path} is a volume of its "
@@ -60,6 +60,20 @@ internal static class DatabaseRules
                 admitted.Warnings.Add($"service {spec.Annotations.Name}: start-first can run {danger}");
             }
         }
+    }
+
+    private static bool Ends(ProposedService service, SwarmTask task)
+    {
+        if (!service.KeepsSpec)
+        {
+            var isScaledToZero = service.Next.Spec.Replicated is { Replicas: 0 };
+            return DataWarnings.IsReplaced(task, isScaledToZero ? null : service.ToChange().NewSpec);
+        }
+
+        var command = service.Next.Command;
+        return command is { Action: ServiceCommand.Types.Action.Restart or ServiceCommand.Types.Action.Stop }
+            && !command.Equals(service.Stored?.Command)
+            && task.IsServing();
     }
 
     private static string? NestedDatabaseOf(SwarmTask task)
