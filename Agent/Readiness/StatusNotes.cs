@@ -55,7 +55,8 @@ internal static class StatusNotes
         }
     }
 
-    public static void SetUnmountedVolumes(SwarmTaskStatus previous, SwarmTaskStatus next, IReadOnlyList<string>? paths)
+    public static void SetUnmountedVolumes(
+        SwarmTaskStatus previous, SwarmTaskStatus next, IReadOnlyList<string>? paths)
     {
         if (next.UnmountedVolumes.Count == 0)
         {

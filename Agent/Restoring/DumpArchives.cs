@@ -17,7 +17,7 @@ internal static class DumpArchives
         var isDump = File.Exists(Path.Combine(staged, "toc.dat")) && !HasDataDirectory(staged);
         if (isDump && HasDataDirectory(present))
         {
-            throw new IOException("the archive is from pg_dump, and not a copy of the volume; load it with pg_restore");
+            throw new IOException("the archive is from pg_dump, not a copy of the volume; load it with pg_restore");
         }
     }
 

@@ -50,7 +50,8 @@ internal sealed class TrafficFlag(GlobalOptions globals)
         }
 
         var state = await new TrafficControl.TrafficControlClient(globals.Connect(result)).SetTrafficEncryptionAsync(
-            new SetTrafficEncryptionRequest { Enabled = enabled, Force = force }, cancellationToken: cancellationToken);
+            new SetTrafficEncryptionRequest { Enabled = enabled, Force = force },
+            cancellationToken: cancellationToken);
         var outcome = enabled ? "encrypted" : "not encrypted, except on encrypted networks";
         await globals.Error.WriteLineAsync($"Traffic between nodes is {outcome}.");
         foreach (var warning in state.Warnings)

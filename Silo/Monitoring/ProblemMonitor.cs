@@ -27,6 +27,7 @@ internal sealed partial class ProblemMonitor(
     private readonly KeyedGate _gate = new();
     private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _caughtUp = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _nextQuickRefresh;
 
     /// <summary>Completes once the list has the problems of all stored objects.</summary>
     public Task Begun => _begun.Task;
@@ -55,10 +56,19 @@ internal sealed partial class ProblemMonitor(
     /// <summary>Runs the quick probes, so that a user sees the outcome of the command before.</summary>
     public async Task RefreshQuicklyAsync(CancellationToken cancellationToken)
     {
+        // Each open page of the console asks too.
+        var begin = time.GetTimestamp();
+        if (begin < Volatile.Read(ref _nextQuickRefresh))
+        {
+            return;
+        }
+
         foreach (var probe in probes.Where(probe => probe.IsQuick))
         {
             await ProbeAsync(probe, probe.ProbeAsync, cancellationToken);
         }
+
+        Volatile.Write(ref _nextQuickRefresh, begin + ((time.GetTimestamp() - begin) * PausePerWork));
     }
 
     /// <summary>Runs every probe now, and assesses what has changed.</summary>

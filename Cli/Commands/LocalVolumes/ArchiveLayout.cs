@@ -32,7 +32,8 @@ internal static class ArchiveLayout
         // A pipe can be read only once, and has no length.
         var named = new FileInfo(path);
         var linked = named.LinkTarget is null ? named : named.ResolveLinkTarget(returnFinalTarget: true);
-        if (linked is not FileInfo { Exists: true, Length: > 0 } || path.StartsWith("/dev/", StringComparison.Ordinal))
+        var isDescriptor = path.StartsWith("/dev/fd/", StringComparison.Ordinal) || path == "/dev/stdin";
+        if (isDescriptor || linked is not FileInfo { Exists: true, Length: > 0 })
         {
             return null;
         }

@@ -94,7 +94,8 @@ internal static class DatabaseRules
 
     private static Share? ShareOf(ServiceSpec spec)
     {
-        if (spec.Task?.Container is not { } container || container.Mounts.FirstOrDefault(IsSharedData) is not { } mount)
+        if (spec.Task?.Container is not { } container
+            || container.Mounts.FirstOrDefault(IsSharedData) is not { } mount)
         {
             return null;
         }

@@ -54,7 +54,8 @@ internal static class ProtectionWarnings
             if (ForeignRules.IgnoredMiddlewareOf(spec) is { } label)
             {
                 admitted.Warnings.Add(
-                    $"service {spec.Annotations.Name}: the ingress proxy ignores Traefik's middlewares, as in {label}");
+                    $"service {spec.Annotations.Name}: "
+                    + $"the ingress proxy ignores Traefik's middlewares, as in {label}");
             }
         }
     }
