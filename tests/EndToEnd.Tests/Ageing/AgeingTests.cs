@@ -90,6 +90,6 @@ public sealed class AgeingTests : LabTest
         await team.UntilBetweenJobsAsync();
         var samples = await Gauges.ReadAsync(Hosts);
         Note(Gauges.Table(samples));
-        return samples;
+        return Gauges.Comparable(samples);
     }
 }

@@ -9,7 +9,11 @@ namespace SwarmOrleans.Tests.EndToEnd.Ageing;
 /// <param name="Command">Prints its value.</param>
 /// <param name="Noise">By how much it may rise in a third, because tasks move and buffers are pooled.</param>
 /// <param name="Limit">A limit that the manual states, up to which it may grow.</param>
-internal sealed record Gauge(string Name, string Command, long? Noise = null, long? Limit = null);
+internal sealed record Gauge(string Name, string Command, long? Noise = null, long? Limit = null)
+{
+    /// <summary>It moves between hosts with their tasks, so only the mean of all hosts shows a leak.</summary>
+    public bool FollowsTasks { get; init; }
+}
 
 internal sealed record Sample(Gauge Gauge, string Host, long Value);
 
@@ -35,19 +39,19 @@ internal static class Gauges
 
     private static readonly Gauge[] Others =
     [
-        .. Daemon.All.Select(d => Count($"descriptors of the {d.Name}", $"ls /proc/$({d.Find})/fd", noise: 15)),
+        .. Daemon.All.Select(Descriptors),
         new("disk, %", "df --output=pcent /var/lib | tr -dc 0-9", Limit: 85),
         new("image store, MiB", $"du -sm {State}/images", Limit: Team.QuotaMebibytes + 1),
         new("task database, MiB", $"du -cm {State}/worker/tasks.db* | tail -1", Limit: 5),
         new("other state, KiB", $"du -sk {State} --exclude={{images,raft,audit*,access*,tasks.db*}}", Noise: 512),
         new("engine without layers, MiB", "du -smx /var/lib/docker --exclude={overlay2,shop_data}", Noise: 10),
-        Count("files in /run and /dev/shm", "find /run /dev/shm -xdev -not -path '/run/docker/*'", noise: 15),
+        OfTasks("files in /run and /dev/shm", "find /run /dev/shm -xdev -not -path '/run/docker/*'", noise: 15),
         Count("containers", "docker ps -aq", noise: 8),
         Count("images", "docker images -aq | sort -u", noise: 12),
         Count("volumes", "docker volume ls -q", noise: 2),
         Count("networks", "docker network ls -q", noise: 1),
-        Count("network interfaces", $"ip -o link; {InRouter} ip -o link", noise: 4),
-        Count("nftables rules", $"nft list ruleset 2> /dev/null; {InRouter} nft list ruleset", noise: 8),
+        OfTasks("network interfaces", $"ip -o link; {InRouter} ip -o link", noise: 4),
+        OfTasks("nftables rules", $"nft list ruleset 2> /dev/null; {InRouter} nft list ruleset", noise: 8),
         Count("metric series", Series, noise: 20),
         new("series of removed previews and silos", $"""{Series} | awk '/"(pr|S)[0-9]/' | wc -l""", Limit: 0),
         Count("secrets and configs", "swarmctl secret ls -q; swarmctl config ls -q", noise: 2),
@@ -90,6 +94,18 @@ internal static class Gauges
         return samples;
     }
 
+    /// <summary>The samples that can be compared with those of another time.</summary>
+    public static List<Sample> Comparable(List<Sample> samples)
+    {
+        var comparable = samples.FindAll(sample => !sample.Gauge.FollowsTasks);
+        foreach (var row in samples.Where(sample => sample.Gauge.FollowsTasks).GroupBy(sample => sample.Gauge))
+        {
+            comparable.Add(new Sample(row.Key, "average", (long)row.Average(sample => sample.Value)));
+        }
+
+        return comparable;
+    }
+
     /// <summary>Null if the change is acceptable.</summary>
     public static string? Judge(Sample before, Sample after)
     {
@@ -105,6 +121,15 @@ internal static class Gauges
         .Select(row => $"{row.Key,-40}{string.Concat(row)}"));
 
     private static Gauge Count(string name, string command, int noise) => new(name, $"({command}) | wc -l", noise);
+
+    private static Gauge OfTasks(string name, string command, int noise) =>
+        Count(name, command, noise) with { FollowsTasks = true };
+
+    private static Gauge Descriptors(Daemon daemon)
+    {
+        var gauge = Count($"descriptors of the {daemon.Name}", $"ls /proc/$({daemon.Find})/fd", noise: 15);
+        return gauge with { FollowsTasks = daemon.Name == "engine" };
+    }
 
     private static Gauge Heap(Daemon daemon, int noise)
     {
