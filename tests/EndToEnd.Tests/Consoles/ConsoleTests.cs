@@ -1,3 +1,5 @@
+using SwarmOrleans.Tests.EndToEnd.Harness;
+
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>The web console as its users see it.</summary>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
