@@ -20,7 +20,8 @@ internal static class UsageErrors
 
         return (FlagTakenAsArgument(parsed) ?? (parsed is { Errors.Count: > 0, UnmatchedTokens: [var first, ..] } ? first : null)) switch
         {
-            ['-', _, ..] word when word.Split('=')[0] is var flag => $"unknown flag \"{flag}\" for \"{path}\"; {Hint(flag, AlikeFlags(flag))}",
+            ['-', _, ..] word when word.Split('=')[0] is var flag =>
+                $"unknown flag \"{flag}\" for \"{path}\"; {Hint(flag, AlikeFlags(flag))}",
             { } word when command.Subcommands.Count > 0 =>
                 $"unknown command \"{word}\" for \"{path}\"; {Hint(word, command.Subcommands.Where(c => !c.Hidden).SelectMany(c => c.Aliases.Prepend(c.Name)))}",
             { } word => $"unexpected argument \"{word}\"; {help}",

@@ -6,17 +6,20 @@ namespace SwarmOrleans.Tests.Simulation;
 public sealed class SimulationTests
 {
     [Fact]
-    public void Modes_ThreeManagersTenAgents_ComeToWhatWasAcknowledged() => new Campaign("modes", seed => new Scenario(Plot.Modes, seed).Run()).Run("1-15");
+    public void Modes_ThreeManagersTenAgents_ComeToWhatWasAcknowledged() =>
+        new Campaign("modes", seed => new Scenario(Plot.Modes, seed).Run()).Run("1-15");
 
     [Fact]
-    public void Moves_UnderFaults_LeaveOneClaimedCompleteCopy() => new Campaign("moves", seed => new VolumeMoves(seed).Run()).Run("1-15");
+    public void Moves_UnderFaults_LeaveOneClaimedCompleteCopy() =>
+        new Campaign("moves", seed => new VolumeMoves(seed).Run()).Run("1-15");
 
     [Fact]
     public void Managers_FiveManagersFiftyAgents_LoseNothingThatWasAcknowledged() =>
         new Campaign("managers", seed => new Scenario(Plot.ManagerLoss, seed).Run()).Run("1-15");
 
     [Fact]
-    public void Cutoff_OneNodeDuringAnUpdate_TasksLeaveAllChoicesBeforeTheyStop() => new Campaign("cutoff", seed => new CutOff(seed).Run()).Run("1-15");
+    public void Cutoff_OneNodeDuringAnUpdate_TasksLeaveAllChoicesBeforeTheyStop() =>
+        new Campaign("cutoff", seed => new CutOff(seed).Run()).Run("1-15");
 
     [Fact]
     public void Schedule_ThroughLeaderChanges_RunsEachDueTimeOnce() => new Campaign("schedule", seed => new ScheduledJob().Run(seed)).Run("1-10");

@@ -11,7 +11,7 @@ namespace SwarmOrleans.Tests.EndToEnd.Ageing;
 /// <param name="Limit">A limit that the manual states, up to which it may grow.</param>
 internal sealed record Gauge(string Name, string Command, long? Noise = null, long? Limit = null)
 {
-    /// <summary>It moves between hosts with their tasks, so only the mean of all hosts shows a leak.</summary>
+    /// <summary>It moves between hosts with their tasks, so only the sum of all hosts shows a leak.</summary>
     public bool FollowsTasks { get; init; }
 }
 
@@ -100,7 +100,7 @@ internal static class Gauges
         var comparable = samples.FindAll(sample => !sample.Gauge.FollowsTasks);
         foreach (var row in samples.Where(sample => sample.Gauge.FollowsTasks).GroupBy(sample => sample.Gauge))
         {
-            comparable.Add(new Sample(row.Key, "average", (long)row.Average(sample => sample.Value)));
+            comparable.Add(new Sample(row.Key, "all hosts", row.Sum(sample => sample.Value)));
         }
 
         return comparable;

@@ -6,7 +6,8 @@ namespace SwarmOrleans.Tests.Simulation.ClusterVolumes;
 public sealed class CsiSimulationTests
 {
     [Fact]
-    public void Csi_SingleWriterVolume_IsNeverPublishedOnTwoNodes() => new Campaign("csi", seed => new CsiScenario(seed).Run()).Run("1-5");
+    public void Csi_SingleWriterVolume_IsNeverPublishedOnTwoNodes() =>
+        new Campaign("csi", seed => new CsiScenario(seed).Run()).Run("1-5");
 
     [Fact]
     public void Csi_ContainerThatRestartsInPlace_HasItsVolumeAtEachStart() =>
