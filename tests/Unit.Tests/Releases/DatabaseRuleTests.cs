@@ -51,6 +51,36 @@ public sealed class DatabaseRuleTests
         Assert.Equal("good:2", _world.Service("db").Spec.Task.Container.Image);
     }
 
+    [Theory]
+    [InlineData("TZ=UTC", true)]
+    [InlineData($"PGDATA={Data}", true)]
+    [InlineData($"PGDATA={Data}/pgdata/", true)]
+    [InlineData($"PGDATA={Data}2", false)]
+    [InlineData($"PGDATA={Data}/mounted", false)]
+    public async Task ScalingDown_IsRefused_IfTheDataIsInTheImagesVolume(string variable, bool isRefused)
+    {
+        var spec = Spec("db", "good:1");
+        spec.Replicated.Replicas = 2;
+        spec.Task.Project = null;
+        spec.Task.Container.Env.Add(variable);
+        foreach (var target in new[] { "/var/lib/postgresql", $"{Data}/mounted" })
+        {
+            var source = Path.GetFileName(target) + "{{.Task.Slot}}";
+            var mount = new Mount { Type = Mount.Types.Type.Volume, Source = source, Target = target };
+            spec.Task.Container.Mounts.Add(mount);
+        }
+
+        await _world.DeployAsync(spec.Clone());
+        var task = _world.View.All<SwarmTask>().First().Clone();
+        task.Status.NestedVolumes.Add(Data);
+        _world.Commit(new StoreTransaction().Update(task));
+        spec.Replicated.Replicas = 1;
+
+        var error = await Record.ExceptionAsync(() => _world.StartAsync(spec));
+
+        Assert.Matches(isRefused ? "would empty the database" : "^$", error?.Message ?? "");
+    }
+
     private static ServiceSpec OnShare(string name, string device, ulong replicas)
     {
         var driver = new Driver { Options = { ["type"] = "nfs", ["o"] = "addr=192.0.2.1,rw", ["device"] = device } };

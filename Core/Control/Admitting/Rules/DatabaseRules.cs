@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Control.Releases;
 
 namespace SwarmOrleans.Control;
@@ -9,11 +10,6 @@ internal static class DatabaseRules
     /// <summary>Its user has mounted a volume, and the rows are in the image's own volume below that.</summary>
     public static void RequireKeptData(Proposal proposal, Admitted admitted)
     {
-        if (proposal.Client != ClientKind.Native)
-        {
-            return;
-        }
-
         foreach (var service in proposal.Services.Where(service => !service.Next.PendingDelete))
         {
             foreach (var task in proposal.View.Tasks.OfService(service.Next.Id))
@@ -66,8 +62,9 @@ internal static class DatabaseRules
     {
         if (!service.KeepsSpec)
         {
-            var isScaledToZero = service.Next.Spec.Replicated is { Replicas: 0 };
-            return DataWarnings.IsReplaced(task, isScaledToZero ? null : service.ToChange().NewSpec);
+            // Any of the replicas may be the one that goes.
+            var isScaledDown = service.Next.Spec.Replicated?.Replicas < service.Stored?.Spec.Replicated?.Replicas;
+            return DataWarnings.IsReplaced(task, isScaledDown ? null : service.ToChange().NewSpec);
         }
 
         var command = service.Next.Command;
@@ -83,10 +80,22 @@ internal static class DatabaseRules
             return null;
         }
 
-        var hasUsualPlace = DatabaseImages.DataVariableOf(container) is null && !DatabaseImages.HasDataFlag(container);
-        return hasUsualPlace && DatabaseImages.MayRunServer(container)
-            ? task.Status.NestedVolumes.FirstOrDefault(DatabaseImages.IsUsualDirectory)
-            : null;
+        if (!DatabaseImages.MayRunServer(container) || DatabaseImages.HasDataFlag(container))
+        {
+            return null;
+        }
+
+        if (DatabaseImages.DataVariableOf(container) is not { } variable)
+        {
+            return task.Status.NestedVolumes.FirstOrDefault(DatabaseImages.IsUsualDirectory);
+        }
+
+        var data = LocalMounts.Normalize(variable.Split('=', 2)[1]);
+        var holder = container.Mounts.Select(mount => LocalMounts.Normalize(mount.Target))
+            .Concat(task.Status.NestedVolumes)
+            .Where(path => BindMounts.IsWithin(data, path))
+            .MaxBy(path => path.Length);
+        return task.Status.NestedVolumes.FirstOrDefault(path => path == holder);
     }
 
     // A global service may be constrained to one node.
