@@ -16,7 +16,8 @@ internal static class StatusCommand
         var stack = new Option<string>("--stack") { Description = "only show the problems of this stack" };
         var all = new Option<bool>("--all", "-a") { Description = $"show more than {ScreenProblems} problems" };
         const string Description =
-            "Show a summary of the swarm and its problems. Exits with status 1 if there is one that is not advice";
+            "Show a summary of the swarm and its problems. Exits with status 1 if there is one that is not advice, "
+            + "or no leader";
         var command = new Command("status", Description) { stack, all };
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -32,10 +33,13 @@ internal static class StatusCommand
                 Write(response, limit, TimeProvider.System.GetUtcNow(), globals.Output);
             }
 
-            return response.Problems.Any(problem => problem.Severity != Severity.Advice) ? 1 : 0;
+            return ExitStatusOf(response);
         });
         return command;
     }
+
+    public static int ExitStatusOf(ListProblemsResponse response) =>
+        IsStale(response.Summary) || response.Problems.Any(problem => problem.Severity != Severity.Advice) ? 1 : 0;
 
     public static void Write(ListProblemsResponse response, int limit, DateTimeOffset now, TextWriter output)
     {

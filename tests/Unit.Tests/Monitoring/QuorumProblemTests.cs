@@ -1,3 +1,4 @@
+using SwarmOrleans.Cli.Commands.Monitoring;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Store;
@@ -8,6 +9,17 @@ namespace SwarmOrleans.Tests.Unit.Monitoring;
 /// <summary>Manager a has no leader. Each word is the answer of b, c and so on: a leader, or why it has none.</summary>
 public sealed class QuorumProblemTests
 {
+    [Theory]
+    [InlineData("b", false, 0)]
+    [InlineData("b", true, 1)]
+    [InlineData("", false, 1)]
+    public void Status_Fails_WhileHealthIsUnknown(string leader, bool isStale, int status)
+    {
+        var summary = new SwarmSummary { Managers = 3, Leader = leader, IsStale = isStale };
+
+        Assert.Equal(status, StatusCommand.ExitStatusOf(new ListProblemsResponse { Summary = summary }));
+    }
+
     [Theory]
     [InlineData("silent b", "manager a is cut off from the leader b", false)]
     [InlineData("b b", "manager a is cut off from the leader b", false)]
