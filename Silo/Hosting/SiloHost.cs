@@ -52,6 +52,8 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options,
     /// <summary>The silo's own client, for usage. Null until the silo is active, and while a manager of an earlier release may host the grains.</summary>
     public IClusterClient? UsageClient => ManagerCapabilities.AllSupport(store.Current, NodeCapabilities.Usage) ? _client : null;
 
+    internal ISiloLifecycle? Lifecycle => _silo?.Host.Services.GetService<ISiloLifecycleSubject>();
+
     /// <summary>Keeps a silo running until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -286,7 +288,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options,
     {
         try
         {
-            await silo.Host.StopAsync(limit.Token);
+            await StopHostAsync(silo.Host, limit.Token);
         }
 #pragma warning disable CA1031 // However it ends, it has ended.
         catch (Exception e)
@@ -297,6 +299,24 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options,
 
         silo.Host.Dispose();
         limit.Dispose();
+    }
+
+    private static async Task StopHostAsync(IHost host, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await host.StopAsync(cancellationToken);
+        }
+        finally
+        {
+            // Orleans refuses to stop a silo that has not finished starting, whose loops would then retry for ever.
+            var lifecycle = host.Services.GetRequiredService<ISiloLifecycleSubject>();
+            var hasNoStageStopped = lifecycle.LowestStoppedStage == int.MaxValue;
+            if (hasNoStageStopped)
+            {
+                await lifecycle.OnStop(new CancellationToken(canceled: true));
+            }
+        }
     }
 
     [LoggerMessage(5040, LogLevel.Information, "silo active at {EndPoint}")]

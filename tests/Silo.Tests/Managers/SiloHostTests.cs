@@ -55,6 +55,30 @@ public sealed class SiloHostTests
         await manager.Store.WaitForAsync(v => v.Tasks.OfService("web").Count == 1);
     }
 
+    [Fact]
+    public async Task SiloDeclaredDeadWhileItJoins_StopsWhatItHasStarted()
+    {
+        await using var managers = new TestManagers();
+        var crashed = await managers.AddAsync("m1");
+        var joining = await managers.AddAsync("m2");
+        await crashed.StartSiloAsync();
+        managers.Log.Lead(joining.Log);
+        await crashed.CrashAsync();
+        var starting = joining.StartSiloAsync();
+        var view = await joining.Store.WaitForAsync(v => v.All<SiloMember>().Any(silo => silo.SiloName == "m2"));
+        var lifecycle = joining.Silo.Lifecycle!;
+
+        foreach (var silo in view.All<SiloMember>().OrderByDescending(silo => silo.SiloName, StringComparer.Ordinal))
+        {
+            await DeclareDeadAsync(new StoreMembershipTable(joining.Store), SiloAddress.FromParsableString(silo.Id));
+        }
+
+        await starting;
+
+        Assert.InRange(lifecycle.HighestCompletedStage, 0, Orleans.ServiceLifecycleStage.Active - 1);
+        Assert.InRange(lifecycle.LowestStoppedStage, int.MinValue, Orleans.ServiceLifecycleStage.RuntimeServices);
+    }
+
     // As another silo does that cannot reach it.
     internal static async Task DeclareDeadAsync(StoreMembershipTable table, SiloAddress silo)
     {
