@@ -5,5 +5,6 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* /var/lib/postgresql/15 \
  && install -d -o postgres -g postgres /data
 COPY scripts/ /usr/local/bin/
+COPY guarded_patroni.py /usr/local/lib/python3.11/dist-packages/
 ENV PATH=/usr/lib/postgresql/15/bin:$PATH LANG=C.UTF-8
 USER postgres

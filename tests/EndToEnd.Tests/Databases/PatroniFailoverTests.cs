@@ -18,6 +18,7 @@ public sealed class PatroniFailoverTests : PatroniLabTest
     {
         await StartLabAsync();
         await DeployExampleAsync();
+        await RenewWithAStaleViewAsync();
         await FailEachMachineAsync("power cut", (host, _) => host.PowerOffAsync(), host => host.PowerOnAsync());
         await FailEachMachineAsync("partition", PartitionAsync, _ => Lab.Network.HealAsync());
         Assert.Empty((await Writers.QueryAsync(Swarm.Contact, "select to_regclass('cancelled')")).Lines());
@@ -25,6 +26,16 @@ public sealed class PatroniFailoverTests : PatroniLabTest
         await CutAllPowerAsync();
         await UpdateAsync();
         await OutlastTheWalAsync();
+    }
+
+    /// <summary>A partition leads to this only when its end meets a short window.</summary>
+    private async Task RenewWithAStaleViewAsync()
+    {
+        var script = Path.Combine(BuiltPrograms.Repository, "tests", "EndToEnd.Tests", "Databases", "stale_leader.py");
+
+        var output = await ComposeAsync($"exec -T postgres python3 - etcd1:2379 < '{script}'");
+
+        Assert.Contains("the leader is successor", output);
     }
 
     private async Task FailEachMachineAsync(string fault, Func<Host, string, Task> fail, Func<Host, Task> repair)

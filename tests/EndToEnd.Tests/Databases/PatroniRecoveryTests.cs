@@ -187,6 +187,9 @@ public sealed class PatroniRecoveryTests : PatroniLabTest
         await UntilWholeAsync();
 
         await ComposeAsync("exec postgres patronictl list");
+
+        // A backup fails while the members wait, and status says so until the next one.
+        await CtlAsync("backup run");
         await CtlAsync("status");
         Assert.Equal(member, await MemberOnAsync(await MachineOfAsync(Primary)));
     }
