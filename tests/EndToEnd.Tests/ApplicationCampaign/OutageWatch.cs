@@ -127,8 +127,11 @@ internal sealed class OutageWatch(TestLab lab, Site site, History history)
                 return null;
             }
 
-            var problems = JsonParser.Default.Parse<ListProblemsResponse>(result.StandardOutput).Problems;
-            var expectedStatus = problems.Any(problem => problem.Severity != Problem.Types.Severity.Advice) ? 1 : 0;
+            var response = JsonParser.Default.Parse<ListProblemsResponse>(result.StandardOutput);
+            var problems = response.Problems;
+            var isUnknown = response.Summary is { IsStale: true } or { Managers: > 0, Leader: "" };
+            var hasProblem = problems.Any(problem => problem.Severity != Problem.Types.Severity.Advice);
+            var expectedStatus = hasProblem || isUnknown ? 1 : 0;
             if (result.ExitCode != expectedStatus)
             {
                 history.Violation($"swarmctl status on {host} exited with {result.ExitCode}: {Describe(problems)}");
