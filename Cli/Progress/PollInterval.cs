@@ -9,11 +9,15 @@ internal sealed class PollInterval(TimeProvider time)
 
     private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(200);
 
+    // A poll is slow too if it has waited for a failover.
+    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(5);
+
     private readonly long _began = time.GetTimestamp();
 
     public Task WaitAsync(CancellationToken cancellationToken)
     {
         var pause = time.GetElapsedTime(_began) * Factor;
-        return time.DelayAsync(pause > Shortest ? pause : Shortest, cancellationToken);
+        var ticks = Math.Clamp(pause.Ticks, Shortest.Ticks, Longest.Ticks);
+        return time.DelayAsync(TimeSpan.FromTicks(ticks), cancellationToken);
     }
 }

@@ -13,6 +13,9 @@ internal sealed class PasswordChecks(TimeProvider time) : IDisposable
     // Wrong passwords get at most a quarter of one core.
     private const int RestFactor = 3;
 
+    // A check that seems to take over a third of this has met a stall of the machine.
+    private static readonly TimeSpan MaxRest = TimeSpan.FromSeconds(30);
+
     private readonly SemaphoreSlim _turn = new(1);
     private readonly SemaphoreSlim[] _lanes = [.. Enumerable.Range(0, Lanes).Select(_ => new SemaphoreSlim(1))];
 
@@ -64,7 +67,8 @@ internal sealed class PasswordChecks(TimeProvider time) : IDisposable
                 TaskScheduler.Default);
             if (!isRight)
             {
-                await Task.Delay(time.GetElapsedTime(start) * RestFactor, time, CancellationToken.None);
+                var rest = time.GetElapsedTime(start) * RestFactor;
+                await Task.Delay(rest < MaxRest ? rest : MaxRest, time, CancellationToken.None);
             }
 
             return isRight;

@@ -13,11 +13,12 @@ internal sealed partial class ProblemMonitor(
     TimeProvider time,
     ILogger<ProblemMonitor> logger)
 {
-    // However many tasks change, assessing them takes a twentieth of a core at most.
+    // Assessing gets a twentieth of a core. A stall of the machine looks like work, so the pause has a limit.
     private const int PausePerWork = 20;
     private const string StartSource = "start";
 
     private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CatchUpRetryInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan CatchUpWait = TimeSpan.FromSeconds(2);
 
@@ -68,7 +69,8 @@ internal sealed partial class ProblemMonitor(
             await ProbeAsync(probe, probe.ProbeAsync, cancellationToken);
         }
 
-        Volatile.Write(ref _nextQuickRefresh, begin + ((time.GetTimestamp() - begin) * PausePerWork));
+        var pause = (long)(PauseAfter(begin).TotalSeconds * time.TimestampFrequency);
+        Volatile.Write(ref _nextQuickRefresh, begin + pause);
     }
 
     /// <summary>Runs every probe now, and assesses what has changed.</summary>
@@ -146,9 +148,15 @@ internal sealed partial class ProblemMonitor(
         {
             var begin = time.GetTimestamp();
             Step();
-            var pause = time.GetElapsedTime(begin) * PausePerWork;
+            var pause = PauseAfter(begin);
             await time.DelayAsync(pause > MinPause ? pause : MinPause, cancellationToken);
         }
+    }
+
+    private TimeSpan PauseAfter(long begin)
+    {
+        var pause = time.GetElapsedTime(begin) * PausePerWork;
+        return pause < MaxPause ? pause : MaxPause;
     }
 
     private async Task RepeatAsync(IProblemProbe probe, CancellationToken cancellationToken)

@@ -9,10 +9,12 @@ namespace SwarmOrleans.Silo.Releasing;
 /// <summary>Applies <see cref="ReleaseJudge"/> to the running releases. It sleeps while there is none.</summary>
 public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider time) : ILeaderLoop
 {
-    // Large releases are judged less often, so that they take a fifth of a core at most.
+    // Large releases are judged less often, so that they take a fifth of a core.
+    // A stall of the machine looks like work, so the pause has a limit.
     private const int PausePerWork = 4;
 
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SweepInterval = TimeSpan.FromHours(1);
 
     /// <inheritdoc />
@@ -47,7 +49,8 @@ public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider t
                 sweptAt = begin;
             }
 
-            var pause = time.GetElapsedTime(begin) * PausePerWork;
+            var work = time.GetElapsedTime(begin);
+            var pause = TimeSpan.FromTicks(Math.Clamp(work.Ticks * PausePerWork, MinPause.Ticks, MaxPause.Ticks));
             if (transactions.Count > 0)
             {
                 await store.CommitAllAsync(transactions.ConvertAll(t => t.UnderTerm(term)), cancellationToken);
@@ -57,7 +60,7 @@ public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider t
             var hasRunning = view.RunningReleases().Count > 0;
             view = null;
             await (hasRunning
-                ? time.DelayAsync(pause > MinPause ? pause : MinPause, cancellationToken)
+                ? time.DelayAsync(pause, cancellationToken)
                 : changed.WaitAsync(SweepInterval, time, cancellationToken));
             cancellationToken.ThrowIfCancellationRequested();
         }

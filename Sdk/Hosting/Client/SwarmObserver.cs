@@ -8,6 +8,7 @@ namespace SwarmOrleans.Hosting.Client;
 internal sealed class SwarmObserver(SwarmResource swarm, SwarmClient client)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestPeriod = TimeSpan.FromSeconds(10);
 
     // A list of very many tasks takes time to make and to read: that must remain a small part of what the machine does.
     private const int LeastPause = 10;
@@ -48,7 +49,7 @@ internal sealed class SwarmObserver(SwarmResource swarm, SwarmClient client)
                 _whole.TrySetResult();
             }
 
-            var period = took * LeastPause > Period ? took * LeastPause : Period;
+            var period = TimeSpan.FromTicks(Math.Clamp(took.Ticks * LeastPause, Period.Ticks, LongestPeriod.Ticks));
             var isStarting = !Whole.IsCompleted && TimeProvider.System.GetElapsedTime(started) < LongestStart;
             await Task.Delay(isStarting ? StartingPeriod : period, cancellationToken);
         }
