@@ -66,6 +66,7 @@ services:
             swarmctl compose exec postgres patronictl list # Repeat until all three are running.
             swarmctl compose exec postgres patronictl reinit db postgres2 postgres3 --force
             swarmctl compose up
+          Backups can fail while the members wait, so finish with "swarmctl backup run".
 
   # etcd records which member is the primary, and which standby has every commit.
   etcd:
