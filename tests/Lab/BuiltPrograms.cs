@@ -3,12 +3,11 @@ namespace SwarmOrleans.Lab;
 /// <summary>The programs under test, built in the same configuration as the running one.</summary>
 public static class BuiltPrograms
 {
-    public static string Swarmd { get; } = Find("Node", "swarmd");
+    /// <summary>TEST_SWARMD names another build, such as the package's.</summary>
+    public static string Swarmd { get; } = NamedBy("TEST_SWARMD") ?? Find("Node", "swarmd");
 
     /// <summary>TEST_SWARMCTL names another build, such as the package's native one.</summary>
-    public static string Swarmctl { get; } = Environment.GetEnvironmentVariable("TEST_SWARMCTL") is { Length: > 0 } path
-        ? Path.GetFullPath(path)
-        : Find("Cli", "swarmctl");
+    public static string Swarmctl { get; } = NamedBy("TEST_SWARMCTL") ?? Find("Cli", "swarmctl");
 
     /// <summary>The tree that they were built from.</summary>
     public static string Repository { get; } = Path.GetFullPath("../../../..", AppContext.BaseDirectory);
@@ -26,4 +25,7 @@ public static class BuiltPrograms
         var packaged = Path.Combine(Path.GetDirectoryName(swarmd)!, "swarmctl");
         return File.Exists(packaged) ? packaged : Swarmctl;
     }
+
+    private static string? NamedBy(string variable) =>
+        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } path ? Path.GetFullPath(path) : null;
 }

@@ -7,8 +7,7 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 namespace SwarmOrleans.Tests.EndToEnd.Ageing;
 
 /// <summary>
-/// Months of a team's work in an hour, or in AGEING_MINUTES, on three managers with small disks. AGEING_SWARMD names
-/// the package's swarmd.
+/// Months of a team's work in an hour, or in AGEING_MINUTES, on three managers with small disks.
 /// </summary>
 [Collection(typeof(Exclusive))]
 [Trait(Tier.Trait, Tier.Extended)]
@@ -59,10 +58,9 @@ public sealed class AgeingTests : LabTest
             SwarmdFlags = ["--listen-metrics", Gauges.MetricsAddress],
         };
         await StartAsync(options, "restic", "curl", "pgrep");
-        var program = Environment.GetEnvironmentVariable("AGEING_SWARMD") ?? BuiltPrograms.Swarmd;
         var script = $"""
             #!/bin/sh
-            DOTNET_STARTUP_HOOKS='{typeof(TestLab).Assembly.Location}' exec '{Path.GetFullPath(program)}' "$@"
+            DOTNET_STARTUP_HOOKS='{typeof(TestLab).Assembly.Location}' exec '{BuiltPrograms.Swarmd}' "$@"
             """;
         foreach (var host in Hosts)
         {

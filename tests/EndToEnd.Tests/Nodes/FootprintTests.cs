@@ -8,7 +8,13 @@ public sealed class FootprintTests
     public async Task Worker_LoadsNoManagerCode_AndItsDockerApiOnlyForAClient()
     {
         var directory = Directory.CreateTempSubdirectory("footprint-").FullName;
-        await using (var swarm = new TestSwarm { ArgumentsOf = name => ["--local-docker-api", $"{directory}/{name}.sock"] })
+        var swarm = new TestSwarm
+        {
+            // The package is one file, so its memory map names no assemblies.
+            Swarmd = BuiltPrograms.Find("Node", "swarmd"),
+            ArgumentsOf = name => ["--local-docker-api", $"{directory}/{name}.sock"],
+        };
+        await using (swarm)
         {
             await swarm.StartAsync(managers: 1, workers: 1);
             string[] parts = ["/Orleans.", "/DotNext.", "/Raft.dll", "/Web.dll", ".Kestrel."];

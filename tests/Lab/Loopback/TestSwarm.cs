@@ -23,6 +23,8 @@ public sealed class TestSwarm : IAsyncDisposable
     /// <summary>More variables for the environment of a node, or of <c>swarmctl</c>, by its name.</summary>
     public Func<string, Dictionary<string, string>> EnvironmentOf { get; init; } = _ => [];
 
+    public string Swarmd { get; init; } = BuiltPrograms.Swarmd;
+
     /// <summary>More arguments for a node, by its name.</summary>
     public Func<string, string[]> ArgumentsOf { get; init; } = _ => [];
 
@@ -194,7 +196,7 @@ public sealed class TestSwarm : IAsyncDisposable
             command = [.. command, "--election-timeout", "800"];
         }
 
-        _nodes[name] = (NodeProcess.StartWith(EnvironmentOf(name), BuiltPrograms.Swarmd, command), arguments);
+        _nodes[name] = (NodeProcess.StartWith(EnvironmentOf(name), Swarmd, command), arguments);
     }
 
     private async Task<string> DescribeAsync()
