@@ -34,6 +34,7 @@ internal static class ServiceAdmission
         // These protect what runs, and its data.
         MigrationRules.ProtectHeldUpdates,
         MigrationRules.AwaitRunning,
+        MigrationRules.WarnOfRestoredData,
         Restoring.RunHolds.RefuseNewJobs,
         WorkingTaskRules.RequireRestartable,
         WorkingTaskRules.WarnOfWait,

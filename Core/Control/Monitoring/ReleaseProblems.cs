@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Releases;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
@@ -26,7 +27,7 @@ public static class ReleaseProblems
         var endedAt = release.EndedAt?.ToDateTimeOffset() ?? now;
         var severity = Severity.Warning;
         var cause = $"release {release.Number} has failed{ProblemTexts.TaskError}{release.Reason}";
-        var target = RollbackChoice.Default(view, stack)?.Number;
+        var target = RollbackTargetOf(view, stack);
         var tasks = release.Services.Select(entry => view.Find<SwarmTask>(entry.FailedTaskId)).OfType<SwarmTask>();
         var isUpgrading = tasks.Any(SlowStarts.MayBeUpgrading);
         var isLate = !isUpgrading && tasks.Any(IsLateOnData);
@@ -78,6 +79,13 @@ public static class ReleaseProblems
 
         var remains = last.Services.Any(s => view.Find<Service>(s.ServiceId) is { PendingDelete: false });
         return remains ? last : null;
+    }
+
+    // For data that is older than that release, the problem of its restore has the remedies.
+    private static ulong? RollbackTargetOf(StoreView view, string stack)
+    {
+        var target = RollbackChoice.Default(view, stack);
+        return target is null || UndoneMigrations.MissingFor(view, target).Any() ? null : target.Number;
     }
 
     private static bool IsKept(ReleasedService entry) =>

@@ -207,7 +207,8 @@ public sealed class StoreProblems(ProblemList list)
             _dirty.UnionWith(claims.Select(claim => new Subject(Type.Node, claim.NodeId)));
         }
 
-        if (after is null or { PendingDelete: true })
+        var concernsRestore = before?.UndoneMigration is not null || after?.UndoneMigration is not null;
+        if (concernsRestore || after is null or { PendingDelete: true })
         {
             _dirty.Add(new Subject(Type.Stack, ProblemObjects.StackOf(service)));
         }

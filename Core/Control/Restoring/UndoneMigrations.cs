@@ -48,7 +48,7 @@ internal static class UndoneMigrations
                     RestoredAt = draft.Now.ToTimestamp(),
                     IsHeld = earlier?.IsHeld == true,
                 };
-                draft.Plan.NextSteps.Add(ChoicesOf(draft, stored, dataTime));
+                draft.Plan.NextSteps.Add(ChoicesOf(draft.View, stored, dataTime));
             }
             else if (earlier is { IsHeld: false } && dataTime is not null && !draft.Rows[0].IsRecovery)
             {
@@ -76,15 +76,29 @@ internal static class UndoneMigrations
             : FormattableString.Invariant($"compose rollback {release.Number} -p {project}");
     }
 
+    /// <summary>The undone migrations of a release that is newer than their data. A rollback to it runs none.</summary>
+    public static IEnumerable<Service> MissingFor(StoreView view, Release release)
+    {
+        var origin = OriginOf(view.ReleasesOf(release.Stack), release) ?? release;
+        foreach (var released in view.Find<ReleaseSpecs>(release.Id)?.Services ?? [])
+        {
+            var migration = view.FindByName<Service>(released.Spec.Annotations.Name);
+            if (migration is not null && MarkOf(view, migration)?.DataTime?.Seconds < origin.StartedAt.Seconds)
+            {
+                yield return migration;
+            }
+        }
+    }
+
     public static string DeploymentOf(Service migration) =>
         migration.Spec.Task.Project is null ? "\"swarmctl stack deploy\"" : "\"swarmctl compose up\"";
 
-    private static string ChoicesOf(RestoreDraft draft, Service migration, Timestamp? dataTime)
+    public static string ChoicesOf(StoreView view, Service migration, Timestamp? dataTime)
     {
         var relation = dataTime is null ? "may be" : "is";
         var fact = $"The data {relation} older than the last run of migration {migration.Spec.Annotations.Name}.";
         var forward = $"Run it again with {DeploymentOf(migration)}";
-        return RollbackOf(draft.View, migration, dataTime) is { } rollback
+        return RollbackOf(view, migration, dataTime) is { } rollback
             ? $"{fact} {forward}, or return to the release of that time with \"swarmctl {rollback}\"."
             : $"{fact} {forward}.";
     }
@@ -117,13 +131,19 @@ internal static class UndoneMigrations
         var last = runs.Max();
         var releases = view.ReleasesOf(ProblemObjects.StackOf(migration));
         var release = releases.LastOrDefault(r => r.RollbackTo > 0 && r.StartedAt.ToDateTimeOffset() > last);
+        var expected = OriginOf(releases, release)?.StartedAt.ToDateTimeOffset();
+        return expected < last ? expected : last;
+    }
+
+    // The deployment that a release is, or has returned to; null if that is no longer kept.
+    private static Release? OriginOf(IReadOnlyList<Release> releases, Release? release)
+    {
         while (release is { RollbackTo: > 0 and var number })
         {
             release = releases.FirstOrDefault(earlier => earlier.Number == number);
         }
 
-        var expected = release?.StartedAt.ToDateTimeOffset();
-        return expected < last ? expected : last;
+        return release;
     }
 
     private static IEnumerable<(AffectedService Entry, Service Service)> MigrationsOf(RestoreDraft draft) =>

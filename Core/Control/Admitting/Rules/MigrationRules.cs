@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
@@ -66,6 +67,21 @@ internal static class MigrationRules
             }
 
             admitted.Warnings.Add(message);
+        }
+    }
+
+    /// <summary>A rollback runs no migration, so its release may not fit data that was restored.</summary>
+    public static void WarnOfRestoredData(Proposal proposal, Admitted admitted)
+    {
+        if (proposal.RollbackTo is not { } target)
+        {
+            return;
+        }
+
+        foreach (var migration in UndoneMigrations.MissingFor(proposal.View, target))
+        {
+            var choices = UndoneMigrations.ChoicesOf(proposal.View, migration, migration.UndoneMigration.DataTime);
+            admitted.Warnings.Add($"release {target.Number} may not work with the restored data. {choices}");
         }
     }
 
