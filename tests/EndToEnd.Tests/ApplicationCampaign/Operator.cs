@@ -11,6 +11,8 @@ internal sealed partial class Operator(TestLab lab, History history)
 {
     private const string TimeoutSeconds = "240";
 
+    private bool _hasTriedWithoutFix;
+
     /// <summary>All that the commands have printed, and when each ended.</summary>
     public List<(string Output, DateTimeOffset End)> Transcript { get; } = [];
 
@@ -61,7 +63,11 @@ internal sealed partial class Operator(TestLab lab, History history)
             history.Note($"status: {problem.Id}: {problem.Cause}; {problem.Remedy}");
         }
 
-        var remedy = listed.SelectMany(problem => problem.Remedies).FirstOrDefault(each => each.Commands.Count > 0);
+        // The operator mends no source code. If a start without the fix has not helped, the next remedy must.
+        var remedy = listed.SelectMany(problem => problem.Remedies)
+            .Where(each => each.Commands.Count > 0)
+            .FirstOrDefault(each => !_hasTriedWithoutFix || !NeedsFix(each));
+        _hasTriedWithoutFix = remedy is not null && NeedsFix(remedy);
         foreach (var command in remedy?.Commands ?? [])
         {
             await RunAsync(Program().Replace(command, ""));
@@ -74,6 +80,9 @@ internal sealed partial class Operator(TestLab lab, History history)
         var result = await lab.Client.TryAsync("swarmctl", "node", "activate", host.Name);
         return result.IsSuccess || result.StandardError.Contains("is already active", StringComparison.Ordinal);
     });
+
+    private static bool NeedsFix(ProblemRemedy remedy) =>
+        remedy.Text.StartsWith("fix the error", StringComparison.Ordinal);
 
     [GeneratedRegex("^swarmctl ")]
     private static partial Regex Program();
