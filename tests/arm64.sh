@@ -22,6 +22,10 @@ export APT_CONFIG=$work/apt.conf
 apt-get update -qq
 kernel=$(apt-cache depends linux-image-arm64 | awk '/Depends:/ { print $2; exit }')
 (cd "$work/debs" && apt-get download -qq "$kernel" busybox-static libc6 libgcc-s1 libstdc++6 libssl3 zlib1g libicu72)
+# The process executor needs the setsid and setpriv of util-linux, and busybox's shell would prefer its own.
+(cd "$work/debs" && apt-get download -qq dash util-linux libcap-ng0)
+echo 'nobody:x:65534:65534::/:/bin/false' > "$root/etc/passwd"
+echo 'nogroup:x:65534:' > "$root/etc/group"
 mkdir "$work/kernel"
 for deb in "$work"/debs/*.deb; do
   case $deb in *linux-image*) dpkg-deb -x "$deb" "$work/kernel" ;; *) dpkg-deb -x "$deb" "$root" ;; esac
@@ -30,6 +34,7 @@ done
 cat > "$root/init" <<'INIT'
 #!/bin/busybox sh
 /bin/busybox --install -s /bin
+rm -f /bin/setsid /bin/setpriv
 mount -t proc proc /proc; mount -t sysfs sys /sys; mount -t devtmpfs dev /dev
 ip link set lo up
 echo "$(uname -m) $(uname -r)"
@@ -42,6 +47,7 @@ for i in $(seq 600); do
 done
 timeout 200 swarmctl service create --name idle --image none --command sleep --args 600 --detach=false &&
   echo 'arm64: the service runs'
+swarmctl service ps idle
 poweroff -f
 INIT
 chmod +x "$root/init"
