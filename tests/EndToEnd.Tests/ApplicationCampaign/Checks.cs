@@ -26,9 +26,10 @@ internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch 
     });
 
     /// <summary>The site takes writes, if need be after the remedies that status offers.</summary>
-    public Task<bool> SiteReturnsWithRemediesAsync(Operator @operator) => history.ExpectAsync(
-        "the site returns with the remedies of status",
-        async () =>
+    public Task<bool> SiteReturnsWithRemediesAsync(Operator @operator)
+    {
+        HashSet<string> tried = [];
+        return history.ExpectAsync("the site returns with the remedies of status", async () =>
         {
             try
             {
@@ -38,10 +39,11 @@ internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch 
             }
             catch (LabException)
             {
-                await @operator.FollowStatusAsync();
+                await @operator.FollowStatusAsync(tried);
                 return false;
             }
         });
+    }
 
     public Task NoRowIsLostAsync() => history.ExpectAsync("the orders can be read", async () =>
     {

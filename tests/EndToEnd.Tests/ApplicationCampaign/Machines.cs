@@ -33,7 +33,7 @@ internal sealed class Machines(TestLab lab, Operator @operator, History history)
     /// <summary>The new machine has the name and the address of the lost one.</summary>
     public async Task ReplaceAsync(Host host)
     {
-        if (!await @operator.RunAsync($"node demote {host}") || !await @operator.RunAsync($"node rm {host}"))
+        if (!await RemoveAsync(host))
         {
             history.Violation($"the lost machine {host} cannot be removed");
         }
@@ -47,5 +47,19 @@ internal sealed class Machines(TestLab lab, Operator @operator, History history)
 
         await lab.Swarm.JoinAsync(host, asManager: true);
         history.Note($"a new {host} has joined");
+    }
+
+    // The remedies of status may have done one step, or both.
+    private async Task<bool> RemoveAsync(Host host)
+    {
+        var nodes = await @operator.QueryAsync<Node>("node ls");
+        var node = nodes.SingleOrDefault(each => each.Description?.Hostname == host.Name);
+        if (node is null)
+        {
+            return nodes.Count == lab.Hosts.Count - 1;
+        }
+
+        var isDemoted = node.Spec.DesiredRole == NodeRole.Worker || await @operator.RunAsync($"node demote {host}");
+        return isDemoted && await @operator.RunAsync($"node rm {host}");
     }
 }

@@ -11,8 +11,6 @@ internal sealed partial class Operator(TestLab lab, History history)
 {
     private const string TimeoutSeconds = "240";
 
-    private bool _hasTriedWithoutFix;
-
     /// <summary>All that the commands have printed, and when each ended.</summary>
     public List<(string Output, DateTimeOffset End)> Transcript { get; } = [];
 
@@ -54,7 +52,8 @@ internal sealed partial class Operator(TestLab lab, History history)
     }
 
     /// <summary>Runs the first remedy that has commands, of the first problem that has such a remedy.</summary>
-    public async Task FollowStatusAsync()
+    /// <param name="tried">The texts of the remedies that have run during this outage.</param>
+    public async Task FollowStatusAsync(HashSet<string> tried)
     {
         var problems = (await QueryAsync<ListProblemsResponse>("status")).Single().Problems;
         var listed = problems.Where(problem => problem.Severity != Problem.Types.Severity.Advice).ToList();
@@ -66,8 +65,7 @@ internal sealed partial class Operator(TestLab lab, History history)
         // The operator mends no source code. If a start without the fix has not helped, the next remedy must.
         var remedy = listed.SelectMany(problem => problem.Remedies)
             .Where(each => each.Commands.Count > 0)
-            .FirstOrDefault(each => !_hasTriedWithoutFix || !NeedsFix(each));
-        _hasTriedWithoutFix = remedy is not null && NeedsFix(remedy);
+            .FirstOrDefault(each => tried.Add(each.Text) || !NeedsFix(each));
         foreach (var command in remedy?.Commands ?? [])
         {
             await RunAsync(Program().Replace(command, ""));
