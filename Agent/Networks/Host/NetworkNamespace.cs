@@ -99,6 +99,12 @@ internal sealed partial class NetworkNamespace : IDisposable
 
     private (int Result, int Error) CallInside(Func<int> systemCall)
     {
+        // Even entering the own namespace needs CAP_SYS_ADMIN.
+        if (ReferenceEquals(this, Host))
+        {
+            return (systemCall(), Marshal.GetLastPInvokeError());
+        }
+
         var home = Host._handle;
         if (SetNamespace(_handle, CloneNewNet) != 0)
         {
