@@ -94,6 +94,13 @@ prints 0 root ps -o user= -p "$(cat "$work/new/worker/proxy.pid")" || fail 'the 
 stop
 echo 'ok: new swarm'
 
+# An ordinary user has no capabilities either. Without an address flag, swarmd reads the machine's addresses.
+setpriv --bounding-set -all swarmd -d "$work/unprivileged" --executor process > "$work/unprivileged.log" 2>&1 &
+daemon=$!
+await 'the node without capabilities' grep -q 'node is ready' "$work/unprivileged.log"
+stop
+echo 'ok: no capabilities'
+
 # A power cut soon after an installation can leave these.
 for size in 0 500K; do
   truncate --size "$size" "$work"/cache/swarmd/*/libe_sqlite3.so
