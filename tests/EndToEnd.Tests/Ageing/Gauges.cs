@@ -23,7 +23,6 @@ internal static class Gauges
     public const string MetricsAddress = "127.0.0.1:9324";
 
     private const string State = "/var/lib/swarmd";
-    private const string NotOtherState = "images,raft,audit*,access*,tasks.db*,timeline.db-wal,minutes.db-wal";
 
     // A histogram counts once. There is a series for each type of exception that has ever occurred.
     private const string Series = $"curl -sf {MetricsAddress}/metrics | grep -vE '^#|_bucket|_sum|^dotnet_exceptions'";
@@ -44,10 +43,7 @@ internal static class Gauges
         new("disk, %", "df --output=pcent /var/lib | tr -dc 0-9", Limit: 85),
         new("image store, MiB", $"du -sm {State}/images", Limit: Team.QuotaMebibytes + 1),
         new("task database, MiB", $"du -cm {State}/worker/tasks.db* | tail -1", Limit: 5),
-
-        // A restart empties these two, and each then fills up to its checkpoint at 1 MiB.
-        new("history's write-ahead logs, KiB", $"du -ck {State}/history/*/*.db-wal | tail -1", Limit: 2560),
-        new("other state, KiB", $"du -sk {State} --exclude={{{NotOtherState}}}", Noise: 512),
+        new("other state, KiB", $"du -sk {State} --exclude={{images,raft,audit*,access*,tasks.db*}}", Noise: 512),
         new("engine without layers, MiB", "du -smx /var/lib/docker --exclude={overlay2,shop_data}", Noise: 10),
         OfTasks("files in /run and /dev/shm", "find /run /dev/shm -xdev -not -path '/run/docker/*'", noise: 15),
         Count("containers", "docker ps -aq", noise: 8),
