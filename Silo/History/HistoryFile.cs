@@ -22,8 +22,8 @@ internal sealed class HistoryFile(string? path, string schema, Action<string> re
         PRAGMA journal_mode = WAL;
         PRAGMA synchronous = FULL;
         PRAGMA cache_size = -512;
-        PRAGMA wal_autocheckpoint = 250;
-        PRAGMA journal_size_limit = 2097152;
+        PRAGMA wal_autocheckpoint = 32;
+        PRAGMA journal_size_limit = 163840;
         """;
 
     private readonly KeyedGate _turn = new();
