@@ -94,12 +94,18 @@ prints 0 root ps -o user= -p "$(cat "$work/new/worker/proxy.pid")" || fail 'the 
 stop
 echo 'ok: new swarm'
 
-# An ordinary user has no capabilities either. Without an address flag, swarmd reads the machine's addresses.
-setpriv --bounding-set -all swarmd -d "$work/unprivileged" --executor process > "$work/unprivileged.log" 2>&1 &
+# The user is not in the group docker. Without an address flag, swarmd reads the machine's addresses.
+{ cat /etc/group; echo 'docker:x:4242:'; } > "$work/group"
+mount --bind "$work/group" /etc/group
+home=$work/user
+install -d -o nobody "$home"
+HOME=$home DOTNET_BUNDLE_EXTRACT_BASE_DIR=$home setpriv --reuid nobody --regid nogroup --clear-groups \
+  swarmd -d "$home/state" --executor process --listen-docker-api "$home/docker.sock" > "$work/user.log" 2>&1 &
 daemon=$!
-await 'the node without capabilities' grep -q 'node is ready' "$work/unprivileged.log"
+await 'the node of an ordinary user' grep -q 'node is ready' "$work/user.log"
+prints 1 '^600$' stat -c %a "$home/docker.sock" || fail "the Docker API is open to the user's group"
 stop
-echo 'ok: no capabilities'
+echo 'ok: ordinary user'
 
 # A power cut soon after an installation can leave these.
 for size in 0 500K; do

@@ -81,7 +81,15 @@ public sealed class ApiSocket
         File.SetUnixFileMode(Path, Mode);
         if (SocketGroup.Find(group ?? "docker") is { } id)
         {
-            SocketGroup.ChangeGroup(Path, id);
+            try
+            {
+                SocketGroup.ChangeGroup(Path, id);
+            }
+            catch (IOException) when (group is null && !Environment.IsPrivilegedProcess)
+            {
+                // The daemon's user is not in the default group.
+                RestrictToOwner();
+            }
         }
         else if (group is not null)
         {
