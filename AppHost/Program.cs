@@ -35,7 +35,9 @@ static async Task<int> RunAsync(AppHostOptions options, CancellationToken cancel
     }
 
     builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<StartReport>(services, swarm.Resource, options));
-    builder.Services.AddHostedService(services => services.GetRequiredService<StartReport>());
+
+    // It starts before Aspire's orchestrator, which waits for join tokens that a failed first manager never gives.
+    builder.Services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(s => s.GetRequiredService<StartReport>()));
     await using var application = builder.Build();
     var report = application.Services.GetRequiredService<StartReport>();
     try
@@ -46,7 +48,7 @@ static async Task<int> RunAsync(AppHostOptions options, CancellationToken cancel
     catch (OperationCanceledException)
     {
         // Asked to end while starting.
-        return 0;
+        return report.HasFailed ? 1 : 0;
     }
     catch (DistributedApplicationException e)
     {

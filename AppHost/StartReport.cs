@@ -38,7 +38,7 @@ internal sealed class StartReport(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var done = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
+        using var done = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, lifetime.ApplicationStopping);
         try
         {
             var ready = notifications.WaitForResourceHealthyAsync(swarm.Name, done.Token);
@@ -50,7 +50,7 @@ internal sealed class StartReport(
             }
 
             await ready;
-            var texts = await Task.WhenAll(RunAsync("run-demo", stoppingToken), RunAsync("open-console", stoppingToken));
+            var texts = await Task.WhenAll(RunAsync("run-demo", done.Token), RunAsync("open-console", done.Token));
             await ReportAsync(demo: texts[0], console: texts[1]);
         }
         catch (OperationCanceledException)
