@@ -141,6 +141,15 @@ public static class NodeCapabilities
     public static NodeCapability EdgeOptions { get; } =
         new("edge-options", "--console, --default-sni, --proxy-protocol-from and --rotate-local-ca");
 
+    /// <summary>Managers judge a release by the requests that proxies report. It also names their stream.</summary>
+    public static NodeCapability RequestVerdicts { get; } = new("request-verdicts", "releases judged by requests")
+    {
+        IsUsedByService = spec => spec.Annotations?.Labels.ContainsKey(SettingLabelPrefix + "judge-requests") == true,
+    };
+
+    /// <summary>Managers and proxies serve an outdated task under the routes of its own version.</summary>
+    public static NodeCapability EarlierRoutes { get; } = new("earlier-routes", "the routes of outdated tasks");
+
     /// <summary>Agents carry out a task's readiness check.</summary>
     public static NodeCapability Readiness { get; } = new("readiness", "readiness checks")
     {
@@ -256,6 +265,8 @@ public static class NodeCapabilities
         RouteOptions,
         RouteAuthentication,
         EdgeOptions,
+        RequestVerdicts,
+        EarlierRoutes,
         Readiness,
         Environments,
         TelemetryExport,
