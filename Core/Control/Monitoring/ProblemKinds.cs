@@ -42,6 +42,7 @@ internal static class ProblemKinds
     public const string LabelDropped = "label-dropped";
     public const string VolumeLeft = "volume-left";
     public const string MinReady = "min-ready";
+    public const string NotSpread = "not-spread";
     public const string JobFailed = "job-failed";
     public const string ReleaseFailed = "release-failed";
     public const string IngressDisabled = "ingress-disabled";

@@ -62,6 +62,7 @@ public static class ServiceProblems
         AddPausedUpdate(assessment, view, service);
         ChangeProblems.Add(assessment, view, assessed, now);
         MinReadyProblems.Add(assessment, view, assessed, now);
+        SpreadProblems.Add(assessment, view, assessed, now);
         RouteProblems.AddClosedPorts(assessment, view, service);
         return assessment;
     }

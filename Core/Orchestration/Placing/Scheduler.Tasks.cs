@@ -87,7 +87,8 @@ public sealed partial class Scheduler
         var claims = TaskClaims.Of(task);
         if (entry.Node != TaskEntry.NoNode)
         {
-            if (_nodes[entry.Node]!.Id == task.NodeId && entry.IsActive == isActive && TaskClaims.AreSame(entry.Claims, claims))
+            var countsAlike = entry.IsActive == isActive && entry.IsBeingReplaced == task.IsBeingReplaced;
+            if (_nodes[entry.Node]!.Id == task.NodeId && countsAlike && TaskClaims.AreSame(entry.Claims, claims))
             {
                 return;
             }
@@ -96,6 +97,7 @@ public sealed partial class Scheduler
             Release(id, ref entry);
         }
 
+        entry.IsBeingReplaced = task.IsBeingReplaced;
         Place(id, ref entry, NodeOf(task.NodeId), isActive, claims);
     }
 
@@ -208,7 +210,7 @@ public sealed partial class Scheduler
         _drivers.Add(entry.Group.OverlayKeys, node);
         if (isActive)
         {
-            entry.Group.Service.Add(node.Index);
+            entry.Group.Service.Add(node.Index, entry.IsBeingReplaced);
         }
 
         foreach (var volume in claims?.Volumes ?? [])
@@ -232,7 +234,7 @@ public sealed partial class Scheduler
         _drivers.Subtract(entry.Group.OverlayKeys, node);
         if (entry.IsActive)
         {
-            entry.Group.Service.Subtract(node.Index);
+            entry.Group.Service.Subtract(node.Index, entry.IsBeingReplaced);
         }
 
         if (entry.Claims is { Volumes.Count: > 0 } claims)

@@ -7,10 +7,11 @@ namespace SwarmOrleans.Orchestration;
 internal sealed class ServiceLoad(string id)
 {
     private readonly List<PlacementGroup> _groups = [];
+    private NodeCounts? _beingReplaced;
 
     public string Id => id;
 
-    /// <summary>Tasks that are meant to run, by node.</summary>
+    /// <summary>Tasks that are meant to run and to stay, by node. They are what is spread.</summary>
     public NodeCounts Counts { get; } = new();
 
     /// <summary>Recent failures, if there are any.</summary>
@@ -53,14 +54,30 @@ internal sealed class ServiceLoad(string id)
         Order = null;
     }
 
-    public void Add(int node)
+    /// <summary>Its tasks that are meant to run on the node, including those that are being replaced.</summary>
+    public int ActiveOn(int node) => Counts[node] + (_beingReplaced?[node] ?? 0);
+
+    public void Add(int node, bool isBeingReplaced = false)
     {
+        if (isBeingReplaced)
+        {
+            _beingReplaced ??= new NodeCounts();
+            _beingReplaced.Increment(node);
+            return;
+        }
+
         Counts.Increment(node);
         Branches?.Add(node, 1);
     }
 
-    public void Subtract(int node)
+    public void Subtract(int node, bool isBeingReplaced = false)
     {
+        if (isBeingReplaced)
+        {
+            _beingReplaced!.Decrement(node);
+            return;
+        }
+
         Counts.Decrement(node);
         Branches?.Add(node, -1);
     }

@@ -33,6 +33,7 @@ internal static class TaskCopy
             MayStartSlowly = task.MayStartSlowly,
             EarlierFailures = task.EarlierFailures,
             Readiness = task.Readiness,
+            IsBeingReplaced = task.IsBeingReplaced,
         };
         copy.Networks.AddRange(task.Networks);
         copy.AssignedGenericResources.AddRange(task.AssignedGenericResources);

@@ -21,6 +21,9 @@ internal struct TaskEntry
     /// <summary>It is meant to run.</summary>
     public bool IsActive;
 
+    /// <summary>It stops once another task of its slot is ready.</summary>
+    public bool IsBeingReplaced;
+
     /// <summary>It was made for its node: its failures say nothing about where others should go (SCH-5).</summary>
     public bool IsPreassigned;
 

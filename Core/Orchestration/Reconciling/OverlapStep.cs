@@ -20,6 +20,19 @@ internal static class OverlapStep
         }
     }
 
+    /// <summary>Tells the scheduler which tasks only wait for their successors, and so leave their nodes.</summary>
+    public static void MarkReplaced(Workspace work)
+    {
+        foreach (var task in work.Tasks.Where(task => task.IsWanted()))
+        {
+            var isBeingReplaced = task.NodeId.Length > 0 && HasSuccessor(work, task) && !IsStaying(work, task);
+            if (task.IsBeingReplaced != isBeingReplaced)
+            {
+                work.Edit(task).IsBeingReplaced = isBeingReplaced;
+            }
+        }
+    }
+
     /// <summary>True when another task of the slot is there to stay.</summary>
     public static bool HasSuccessor(Workspace work, SwarmTask task) =>
         Array.Exists(work.InSlot(work.KeyOf(task)), other => other.Id != task.Id && IsStaying(work, other));

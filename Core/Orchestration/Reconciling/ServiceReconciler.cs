@@ -101,5 +101,10 @@ public static class ServiceReconciler
         {
             RebalanceStep.Run(work);
         }
+
+        if (work.Service.Spec.Replicated.Replicas > 1)
+        {
+            OverlapStep.MarkReplaced(work);
+        }
     }
 }

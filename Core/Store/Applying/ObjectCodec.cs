@@ -92,6 +92,7 @@ internal static class ObjectCodec
         to.Command = from.Command;
         to.StopTimeout = from.StopTimeout;
         to.MayStartSlowly = from.MayStartSlowly;
+        to.IsBeingReplaced = from.IsBeingReplaced;
         to.EarlierFailures = from.EarlierFailures;
         to.Readiness = from.Readiness;
         Copy(from.Networks, to.Networks);

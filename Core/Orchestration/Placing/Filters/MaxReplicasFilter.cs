@@ -14,8 +14,8 @@ internal sealed class MaxReplicasFilter(ServiceLoad service, ulong max)
 
     public override string Requirement => string.Create(CultureInfo.InvariantCulture, $"at most {max} replicas per node");
 
-    public override bool Passes(NodeLoad node) => (ulong)service.Counts[node.Index] < max;
+    public override bool Passes(NodeLoad node) => (ulong)service.ActiveOn(node.Index) < max;
 
-    public override string Describe(NodeLoad node) =>
-        string.Create(CultureInfo.InvariantCulture, $"it runs {service.Counts[node.Index]} tasks of the service, of at most {max}");
+    public override string Describe(NodeLoad node) => string.Create(
+        CultureInfo.InvariantCulture, $"it runs {service.ActiveOn(node.Index)} tasks of the service, of at most {max}");
 }

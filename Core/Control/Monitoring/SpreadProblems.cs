@@ -1,0 +1,49 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
+using SwarmOrleans.Store;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Control.Monitoring;
+
+/// <summary>The problem of a service whose replicas share one node, although another could take one. Pure.</summary>
+internal static class SpreadProblems
+{
+    // A change of a node that has none of its tasks does not mark a service.
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(15);
+
+    public static void Add(Assessment assessment, StoreView view, ServiceAssessment assessed, DateTimeOffset now)
+    {
+        var service = assessed.Service;
+        if (assessment.Ready < 2 || assessment.Ready < assessment.Desired || assessed.Holds.Count > 0)
+        {
+            return;
+        }
+
+        var tasks = view.Tasks.OfService(service.Id);
+        var nodes = tasks.Where(task => task.IsWanted()).Select(task => task.NodeId).Distinct().Take(2).ToList();
+        if (nodes is not [var nodeId] || !new RolloutProgress(assessed).HasConverged)
+        {
+            return;
+        }
+
+        assessment.Recheck(now + RecheckInterval);
+        var input = new BalanceInput
+        {
+            Service = service,
+            Cluster = view.Cluster,
+            Tasks = tasks,
+            AllNodes = view.All<Node>,
+            TasksOnNode = view.Tasks.OfNode,
+            Now = now,
+        };
+        if (Rebalancer.Plan(input, max: 1).Moves is not [var move])
+        {
+            return;
+        }
+
+        var cause = $"all {assessment.Ready} replicas run on {view.Find<Node>(nodeId)?.DisplayName()}, "
+            + $"and would be lost with it; {move.To.DisplayName()} could take one";
+        var remedy = Remedy.Run("spread them", $"service rebalance {service.Spec.Annotations.Name}");
+        assessment.Add(new Symptom(ProblemKinds.NotSpread, Severity.Advice, ProblemObjects.Of(service), cause, remedy));
+    }
+}
