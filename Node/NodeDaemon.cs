@@ -327,6 +327,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             StreamHandlers =
             {
                 [ProxyProtocol.StatusStream] = ingress.ServeStatusAsync,
+                [NodeCapabilities.RequestVerdicts.Name] = ingress.ServeRequestsAsync,
                 [AccessLogFormat.Stream] = new AccessLogServer(state.Path).ServeAsync,
                 [DirectoryProbe.Protocol] = docker.ServeDirectoryProbeAsync,
                 [SeedChecksums.Protocol] = docker.ServeSeededVolumeAsync,

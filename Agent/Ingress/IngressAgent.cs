@@ -16,6 +16,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
     private readonly string _directory;
     private readonly ProxyLauncher _launcher;
     private readonly ProxyReplacement _replacement;
+    private readonly RequestQueries _queries;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Task _running;
@@ -30,6 +31,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
     {
         (_directory, _time, _logger, _launcher) = (stateDirectory, time, logger, new ProxyLauncher(stateDirectory, time));
         _replacement = new ProxyReplacement(time);
+        _queries = new RequestQueries(_changed, time);
         _running = RunAsync(_life.Token);
     }
 
@@ -71,6 +73,10 @@ public sealed partial class IngressAgent : IAsyncDisposable
         await NextRoundAsync(StatusTimeout, cancellationToken);
         await stream.SendAsync(_status, cancellationToken);
     }
+
+    /// <summary>Serves the stream of <see cref="NodeCapabilities.RequestVerdicts"/>.</summary>
+    public Task ServeRequestsAsync(NodeStream stream, CancellationToken cancellationToken) =>
+        _queries.ServeAsync(stream, cancellationToken);
 
     /// <summary>Stops the proxy too.</summary>
     public async Task RemoveAsync()
@@ -221,6 +227,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
 
         var status = await _proxy!.CallAsync(_config.TakeRequest(isNew), cancellationToken);
         _config.Confirm(status.DrainingTaskIds);
+        status.Requests.AddRange(await _queries.AnswerAsync(_proxy, cancellationToken));
         _metrics.Add(status.Requests);
         OnRequests?.Invoke(status.Requests);
         SetStatus(new ProxyStatus

@@ -23,7 +23,7 @@ internal sealed class RouteMetrics : IDisposable
         _meter.AddGauge<int>(
             "swarm.ingress.up", () => [new(isUp() ? 1 : 0)], "{proxy}", "1 while this node's ingress proxy serves");
         _requests = Publish("swarm.route.requests", "Requests for a route's tasks");
-        _errors = Publish("swarm.route.errors", "Those with a 5xx response");
+        _errors = Publish("swarm.route.errors", "Those that have failed, or were abandoned after a wait");
 
         // The proxy has filled the buckets already, and a Histogram takes single values only.
         _latency = Publish("swarm.route.latency", "Those whose response began within le seconds");

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration;
 using ReleaseOutcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 
 namespace SwarmOrleans.Cli.Progress;
@@ -42,6 +43,7 @@ internal sealed class ReleaseWatch(Release release, Func<CancellationToken, Task
         var failure = awaitsEnd && !HasEnded ? Outcome.None : Outcome.Failed;
         var isUpdated = entry.Change == ReleasedService.Types.Change.Updated
             && status.Progress.Service.UpdateStatus?.State == UpdateStatus.Types.UpdateState.Completed;
+        var requests = RequestVerdicts.Of(status.Progress.Service);
         return entry.Outcome switch
         {
             _ when IsRollingBack(entry) => status.With(Outcome.None, $"rolling back: {entry.Reason}"),
@@ -50,6 +52,8 @@ internal sealed class ReleaseWatch(Release release, Func<CancellationToken, Task
 
             // The release has failed because of another service.
             ReleaseOutcome.Superseded => status.With(Outcome.Done, "another change has overtaken it"),
+            _ when awaitsEnd && !HasEnded && requests?.State == RequestVerdict.Types.State.Failing =>
+                status.With(Outcome.None, $"{requests.Reason}; waiting for them to recover"),
             _ when !HasEnded => null,
             _ when status.Outcome == Outcome.Done => status,
             _ when entry.Reason.Length > 0 => status.With(Outcome.Done, entry.Reason),

@@ -63,7 +63,7 @@ internal sealed class ForwardAuthentication(Exchange exchange, RouteTable routes
         var error = "it has no task that is ready";
         var cookie = target.Spec.Sticky ? exchange.Context.Request.Cookies[target.CookieName] : null;
         List<Backend>? tried = null;
-        while (target.Balancer.Acquire(cookie, tried) is { } backend)
+        while (target.Balancer.Acquire(target.Spec, cookie, tried) is { } backend)
         {
             try
             {
@@ -118,8 +118,8 @@ internal sealed class ForwardAuthentication(Exchange exchange, RouteTable routes
     private HttpRequestMessage QuestionFor(ServiceRoute target, Backend backend)
     {
         var request = exchange.Context.Request;
-        var path = target.StripPrefix ? RequestTarget.WithoutPrefix(_address.Target, target.Path) : _address.Target;
-        var url = new Uri($"http://{backend.EndPointFor(target.TargetPort)}{path}", RawPath);
+        var path = RequestTarget.WithoutPrefix(_address.Target, backend.StrippedPrefixOf(target));
+        var url = new Uri($"http://{backend.EndPointFor(target)}{path}", RawPath);
         var question = new HttpRequestMessage(HttpMethod.Get, url);
         var headers = question.Headers;
         foreach (var (name, values) in request.Headers)

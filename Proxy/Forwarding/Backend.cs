@@ -16,7 +16,7 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
     private static readonly TimeSpan FailurePenalty = TimeSpan.FromSeconds(5);
 
     private readonly Lazy<HttpMessageInvoker> _client = new(() => CreateClient(spec.IsOverlay, time));
-    private readonly ConcurrentDictionary<uint, ConnectionPool> _pools = new(concurrencyLevel: 1, capacity: 1);
+    private readonly ConcurrentDictionary<int, ConnectionPool> _pools = new(concurrencyLevel: 1, capacity: 1);
     private volatile CancellationTokenSource _abandonment = new();
     private long _failedAt;
 
@@ -29,6 +29,9 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
 
     /// <summary>It has left the route table, and its last request has ended.</summary>
     public bool IsClosed => Volatile.Read(ref _references) == 0;
+
+    /// <summary>It has left the route table, or its node is suspected. Its version does not cause its errors.</summary>
+    public bool IsExcused { get; set; }
 
     /// <summary>The value of a sticky cookie, the same on every node.</summary>
     public string Token { get; } = TokenOf(taskId);
@@ -44,10 +47,17 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
 
     public static string TokenOf(string id) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)), 0, 12);
 
-    public IPEndPoint EndPointFor(uint targetPort) => new(IPAddress.Parse(spec.Address), spec.PortFor(targetPort));
+    /// <summary>False if the task's version lacks the route.</summary>
+    public bool Serves(ServiceRoute route) => OwnRouteOf(route) is not { Port: 0 };
 
-    public ConnectionPool PoolFor(uint targetPort) =>
-        _pools.GetOrAdd(targetPort, static (port, backend) => backend.CreatePool(port), this);
+    /// <summary>What the task's version wants removed from the route's paths; empty for nothing.</summary>
+    public string StrippedPrefixOf(ServiceRoute route) =>
+        OwnRouteOf(route)?.StrippedPrefix ?? (route.StripPrefix ? route.Path : "");
+
+    public IPEndPoint EndPointFor(ServiceRoute route) => EndPointAt(PortFor(route));
+
+    public ConnectionPool PoolFor(ServiceRoute route) =>
+        _pools.GetOrAdd(PortFor(route), static (port, backend) => backend.CreatePool(port), this);
 
     public void MarkFailing() => _failedAt = time.GetTimestamp();
 
@@ -126,5 +136,12 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
         },
     });
 
-    private ConnectionPool CreatePool(uint targetPort) => new(EndPointFor(targetPort), spec.IsOverlay, time);
+    private BackendRoute? OwnRouteOf(ServiceRoute route) =>
+        spec.Routes.Count == 0 ? null : spec.Routes.GetValueOrDefault(route.Name);
+
+    private int PortFor(ServiceRoute route) => (int?)OwnRouteOf(route)?.Port ?? spec.PortFor(route.TargetPort);
+
+    private IPEndPoint EndPointAt(int port) => new(IPAddress.Parse(spec.Address), port);
+
+    private ConnectionPool CreatePool(int port) => new(EndPointAt(port), spec.IsOverlay, time);
 }

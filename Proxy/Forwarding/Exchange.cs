@@ -61,8 +61,20 @@ internal sealed class Exchange(HttpContext context, ulong id, ProxyState state, 
     public bool IsRepeatable => !HasBody && context.Request.Method is ("GET" or "HEAD");
 
     /// <summary>The target that the task gets, or that a redirect keeps.</summary>
-    public string ForwardedTarget =>
-        Route!.Spec.StripPrefix ? RequestTarget.WithoutPrefix(Target, Route.Spec.Path) : Target;
+    public string ForwardedTarget => RequestTarget.WithoutPrefix(Target, StrippedPrefix);
+
+    /// <summary>It follows the version of the task, once there is one. Empty for none.</summary>
+    public string StrippedPrefix =>
+        Backend?.StrippedPrefixOf(Route!.Spec) ?? (Route!.Spec.StripPrefix ? Route.Spec.Path : "");
+
+    /// <summary>The current attempt, as its service's recent requests have it.</summary>
+    public TrackedRequest? Tracked { get; set; }
+
+    /// <summary>The client has more of its request to send.</summary>
+    public bool HasUnreadBody => HasBody && !_isBodyRead;
+
+    /// <summary>The task has sent more than a head that announces a body.</summary>
+    public void NoteAnswer() => Tracked?.Answer();
 
     public void MarkBodyRead() => _isBodyRead = true;
 
@@ -70,6 +82,14 @@ internal sealed class Exchange(HttpContext context, ulong id, ProxyState state, 
     public void AcceptResponse(int status)
     {
         IsAnswered = true;
+        Tracked?.Status = status;
+        var mayStayQuiet = status == StatusCodes.Status101SwitchingProtocols
+            || context.Response.ContentType?.StartsWith("text/event-stream", StringComparison.Ordinal) == true;
+        if (mayStayQuiet)
+        {
+            NoteAnswer();
+        }
+
         Count(status);
         if (Route!.Spec.Sticky && Cookie != Backend!.Token)
         {
@@ -113,8 +133,7 @@ internal sealed class Exchange(HttpContext context, ulong id, ProxyState state, 
     /// </summary>
     private void DecideKeepAlive()
     {
-        var hasUnreadBody = HasBody && !_isBodyRead;
-        if (!IsHttp2 && (hasUnreadBody || state.IsClosing))
+        if (!IsHttp2 && (HasUnreadBody || state.IsClosing))
         {
             context.Response.Headers.Connection = "close";
         }

@@ -22,9 +22,17 @@ internal sealed class Forwarder(IHttpForwarder yarp, TimeProvider time)
         while (true)
         {
             exchange.Backend = backend;
+            using var tracked = route.Recent.Begin(RequestKey.Of(exchange), backend);
+            exchange.Tracked = tracked;
             var failure = await AttemptAsync(exchange, backend, mayReuse: !wasSent);
-            if (failure is null || exchange.IsAnswered)
+            var isTaskError = tracked.End(failure, exchange is { Upload: not null, HasUnreadBody: true });
+            if (failure is null || exchange.IsAnswered || failure == Failure.ClientLeft)
             {
+                if (isTaskError)
+                {
+                    route.CountLateError(backend.Spec.CanaryId, wasCounted: exchange.IsAnswered, exchange.Elapsed);
+                }
+
                 return failure;
             }
 
@@ -81,7 +89,7 @@ internal sealed class Forwarder(IHttpForwarder yarp, TimeProvider time)
     }
 
     private static Backend? Acquire(Exchange exchange, List<Backend>? tried) =>
-        exchange.Route!.Balancer.Acquire(exchange.Cookie, tried);
+        exchange.Route!.Balancer.Acquire(exchange.Route.Spec, exchange.Cookie, tried);
 
     private async ValueTask<Failure?> AttemptAsync(Exchange exchange, Backend backend, bool mayReuse)
     {
@@ -92,7 +100,7 @@ internal sealed class Forwarder(IHttpForwarder yarp, TimeProvider time)
                 return await new GrpcAttempt(exchange).RunAsync(yarp, backend);
             }
 
-            var pool = backend.PoolFor(exchange.Route!.Spec.TargetPort);
+            var pool = backend.PoolFor(exchange.Route!.Spec);
 
             // Only a request that can be sent again is given up.
             var abandoned = mayReuse && exchange.IsRepeatable ? backend.Abandoned : CancellationToken.None;

@@ -39,9 +39,9 @@ internal static class ForwardingHeaders
         add(headers, "X-Forwarded-Host", host);
         add(headers, "X-Forwarded-Port", port ?? (client.IsHttps ? "443" : "80"));
         add(headers, "X-Real-IP", client.Address.ToString());
-        if (exchange.Route!.Spec.StripPrefix)
+        if (exchange.StrippedPrefix.Length > 0)
         {
-            add(headers, "X-Forwarded-Prefix", exchange.Route.Spec.Path);
+            add(headers, "X-Forwarded-Prefix", exchange.StrippedPrefix);
         }
 
         if (!received.ContainsKey(Exchange.IdHeader))

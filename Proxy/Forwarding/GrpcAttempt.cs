@@ -9,6 +9,11 @@ namespace SwarmOrleans.Proxy;
 /// <summary>Forwards a gRPC call to one task, as HTTP/2 without TLS.</summary>
 internal sealed class GrpcAttempt(Exchange exchange) : HttpTransformer
 {
+    // The values of grpc-status that stand for a 5xx status.
+    private const string Unknown = "2";
+    private const string Internal = "13";
+    private const string Unavailable = "14";
+
     private static readonly UriCreationOptions RawPath = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
     private static readonly ForwarderRequestConfig Config = new()
@@ -32,7 +37,7 @@ internal sealed class GrpcAttempt(Exchange exchange) : HttpTransformer
 
         // YARP lets a stream be quiet, and end before its request, only if its content type has no suffix.
         context.Request.ContentType = "application/grpc";
-        var url = $"http://{backend.EndPointFor(exchange.Route!.Spec.TargetPort)}";
+        var url = $"http://{backend.EndPointFor(exchange.Route!.Spec)}";
         var error = await forwarder.SendAsync(context, url, backend.Client, Config, this);
 
         // A task can end a call while the client's stream is open.
@@ -92,6 +97,13 @@ internal sealed class GrpcAttempt(Exchange exchange) : HttpTransformer
 
         await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
         exchange.AcceptResponse((int)proxyResponse.StatusCode);
+        exchange.Tracked?.Status = httpContext.Response.Headers.GrpcStatus.ToString() switch
+        {
+            Unknown or Internal => StatusCodes.Status500InternalServerError,
+            Unavailable => StatusCodes.Status503ServiceUnavailable,
+            _ => (int)proxyResponse.StatusCode,
+        };
+        exchange.NoteAnswer();
 
         // YARP sends headers with the first bytes of the body, and a stream's client may wait for them before that.
         if (httpContext.Response.Headers.GrpcStatus.Count == 0)

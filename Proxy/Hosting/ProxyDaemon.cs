@@ -153,6 +153,7 @@ public sealed class ProxyDaemon
             Problem = _problem,
             Settings = served,
             Requests = { _state.Routes.TakeCounts() },
+            RecentRequests = { _state.Routes.RecentRequestsOf(request.ReportedServiceId) },
             DrainingTaskIds = { _state.Routes.DrainingTasks() },
             HandsOverPorts = _server is not null,
             HasRouteProtection = true,

@@ -101,6 +101,7 @@ internal sealed class ResponseRelay(Exchange exchange, BackendConnection connect
     {
         while (decoder.Read(connection.Received.Span, out var data) is > 0 and var used)
         {
+            exchange.NoteAnswer();
             if (compressor is not null)
             {
                 compressor.Write(data);

@@ -1,3 +1,5 @@
+using SwarmOrleans.Contracts;
+
 namespace SwarmOrleans.Proxy;
 
 /// <summary>Round robin over the backends of one service, with a fixed share for its canaries. Thread-safe.</summary>
@@ -18,21 +20,23 @@ internal sealed class LoadBalancer
     public Backend? Find(string? token) => token is not null && _groups.ByToken.GetValueOrDefault(token) is { IsFailing: false } backend ? backend : null;
 
     /// <summary>Null if every backend has been tried.</summary>
-    public Backend? Pick(List<Backend>? tried)
+    public Backend? Pick(List<Backend>? tried, ServiceRoute? route = null)
     {
         var groups = _groups;
 
         // A failing canary keeps its share, so that its errors are counted.
         var isCanary = tried is null && groups.Canaries.Length > 0 && Interlocked.Increment(ref _requests) * groups.CanaryPercent % 100 < groups.CanaryPercent;
-        return (isCanary ? null : Next(groups.Stable, ref _stableTurn, tried)) ?? Next(groups.Canaries, ref _canaryTurn, tried);
+        return (isCanary ? null : Next(groups.Stable, ref _stableTurn, tried, route))
+            ?? Next(groups.Canaries, ref _canaryTurn, tried, route);
     }
 
     /// <summary>The cookie's backend at first, or else the next one. The caller releases it.</summary>
-    public Backend? Acquire(string? cookie, List<Backend>? tried)
+    public Backend? Acquire(ServiceRoute route, string? cookie, List<Backend>? tried)
     {
         while (true)
         {
-            var backend = (tried is null ? Find(cookie) : null) ?? Pick(tried);
+            var sticky = tried is null ? Find(cookie) : null;
+            var backend = sticky?.Serves(route) == true ? sticky : Pick(tried, route);
             if (backend is null || backend.TryAcquire())
             {
                 return backend;
@@ -40,14 +44,14 @@ internal sealed class LoadBalancer
         }
     }
 
-    private static Backend? Next(Backend[] backends, ref long turn, List<Backend>? tried)
+    private static Backend? Next(Backend[] backends, ref long turn, List<Backend>? tried, ServiceRoute? route)
     {
         var first = Interlocked.Increment(ref turn);
         Backend? failing = null;
         for (var i = 0; i < backends.Length; i++)
         {
             var backend = backends[(first + i) % backends.Length];
-            if (tried?.Contains(backend) == true)
+            if (tried?.Contains(backend) == true || (route is not null && !backend.Serves(route)))
             {
                 continue;
             }

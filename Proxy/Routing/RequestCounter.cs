@@ -23,6 +23,21 @@ internal sealed class RequestCounter(Route route, ulong canaryId)
         }
     }
 
+    /// <summary>Turns a success into an error; false if all have been reported.</summary>
+    public bool TryRevokeSuccess()
+    {
+        lock (_lock)
+        {
+            if (_counts is null || _counts.Errors == _counts.Requests)
+            {
+                return false;
+            }
+
+            _counts.Errors++;
+            return true;
+        }
+    }
+
     /// <summary>Call it once after each <see cref="Add"/> that returned true.</summary>
     public RequestCounts Take()
     {

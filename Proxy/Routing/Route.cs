@@ -18,6 +18,11 @@ internal sealed class Route(ServiceRoute spec, string serviceId, LoadBalancer ba
 
     public required RoutedService Service { get; init; }
 
+    public required RecentRequests Recent { get; init; }
+
+    /// <summary>Only outdated tasks have it, so another service may have taken its host and path.</summary>
+    public bool IsRetained => Service.Spec.RetainedRoutes.Contains(spec.Name);
+
     /// <summary>Null if the secret is missing.</summary>
     public PasswordTable? Passwords => field ??= Service.Passwords.GetValueOrDefault(spec.BasicAuth);
 
@@ -28,6 +33,16 @@ internal sealed class Route(ServiceRoute spec, string serviceId, LoadBalancer ba
 
     /// <summary>Differs by service, because the services of one host receive each other's cookies.</summary>
     public string CookieName => field ??= $"swarm-{Backend.TokenOf(serviceId)[..8]}";
+
+    /// <summary>Counts an error that no status shows. It takes the place of a success that was counted.</summary>
+    public void CountLateError(ulong canaryId, bool wasCounted, TimeSpan latency)
+    {
+        var counter = canaryId == 0 ? _stable : _canary;
+        if (!wasCounted || counter?.CanaryId != canaryId || !counter.TryRevokeSuccess())
+        {
+            Count(canaryId, isError: true, latency);
+        }
+    }
 
     public void Count(ulong canaryId, bool isError, TimeSpan latency)
     {

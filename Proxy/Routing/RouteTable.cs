@@ -44,6 +44,7 @@ internal sealed class RouteTable(TimeProvider time)
             {
                 Change(old.Spec.ServiceId).Backends.Remove(old);
                 closed.Add(old);
+                old.IsExcused = item.Backend is not { IsOpen: true };
             }
 
             if (item.Backend is { IsOpen: true } backend)
@@ -68,7 +69,7 @@ internal sealed class RouteTable(TimeProvider time)
         Entry Change(string serviceId)
         {
             changed.Add(serviceId);
-            return _services.GetValueOrDefault(serviceId) ?? (_services[serviceId] = new Entry());
+            return _services.GetValueOrDefault(serviceId) ?? (_services[serviceId] = new Entry(time));
         }
     }
 
@@ -88,6 +89,10 @@ internal sealed class RouteTable(TimeProvider time)
         }
     }
 
+    /// <summary>What the versions of a service have lately made of their requests.</summary>
+    public List<RequestGroup> RecentRequestsOf(string serviceId) =>
+        _services.GetValueOrDefault(serviceId)?.Recent.Report() ?? [];
+
     private void SetRoutes(ProxyItem item, Entry entry, Dictionary<string, List<Route>> hosts)
     {
         foreach (var route in entry.Service?.Routes ?? [])
@@ -98,7 +103,11 @@ internal sealed class RouteTable(TimeProvider time)
         entry.Service = item.Service is null ? null : new RoutedService(item.Service, entry.Service);
         foreach (var route in entry.Service?.Routes ?? [])
         {
-            Draft(route.Host).Add(new Route(route, item.Id, entry.Balancer, _unreported) { Service = entry.Service! });
+            Draft(route.Host).Add(new Route(route, item.Id, entry.Balancer, _unreported)
+            {
+                Service = entry.Service!,
+                Recent = entry.Recent,
+            });
         }
 
         List<Route> Draft(string host) =>
@@ -125,6 +134,7 @@ internal sealed class RouteTable(TimeProvider time)
         // Only now does a retry find another backend.
         foreach (var backend in entry.Backends)
         {
+            backend.IsExcused = _suspected.Contains(backend.TaskId);
             backend.SetAbandoned(alive.Count > 0 && _suspected.Contains(backend.TaskId));
         }
     }
@@ -150,13 +160,16 @@ internal sealed class RouteTable(TimeProvider time)
             else
             {
                 // The console wins over a route that was stored in the same moment as its host.
-                _hosts[host] = [.. routes.OrderBy(r => (r.ServiceId != ConsoleSpec.ItemId, -r.Spec.Path.Length))];
+                var ordered = routes.OrderBy(r => (r.ServiceId != ConsoleSpec.ItemId, -r.Spec.Path.Length));
+                _hosts[host] = [.. ordered.ThenBy(route => route.IsRetained)];
             }
         }
     }
 
-    private sealed class Entry
+    private sealed class Entry(TimeProvider time)
     {
+        public RecentRequests Recent { get; } = new(time);
+
         public RoutedService? Service { get; set; }
 
         public HashSet<Backend> Backends { get; } = [];

@@ -76,6 +76,7 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
         UsesLockedVolume = LocalVolumeQueries.LockTest(view),
         ManagersPrefetch = () => ManagerCapabilities.AllSupport(view, NodeCapabilities.ImagePrefetch),
         KeepsLostTasks = () => ManagerCapabilities.AllSupport(view, NodeCapabilities.VolumeGuard),
+        KeepsEarlierRoutes = () => ManagerCapabilities.AllSupport(view, NodeCapabilities.EarlierRoutes),
         CarriesBackoff = () => ManagerCapabilities.AllSupport(view, NodeCapabilities.History),
         HasLostItsClaim = task => LocalVolumeQueries.IsClaimedElsewhere(view, task),
         AwaitedFor = taskId => _awaitedStops.For(serviceId, taskId),

@@ -5,7 +5,7 @@ using SwarmOrleans.Silo.Features;
 
 namespace SwarmOrleans.Silo.Releasing;
 
-/// <summary>Registers the history of releases, rollbacks, and the loop that decides outcomes.</summary>
+/// <summary>Registers the history of releases, rollbacks, and the loops that decide outcomes.</summary>
 internal static class ReleaseServices
 {
     public static void AddReleases(this IServiceCollection services)
@@ -13,5 +13,8 @@ internal static class ReleaseServices
         services.AddSingleton(s => new StackReleases(s.Store(), s.Ids(), s.Time(), SupportedFeatures.Require));
         services.AddRpc<ReleaseService>();
         services.AddLeaderLoop((store, s) => new ReleaseLoop(store, s.Ids(), s.Time()));
+        services.AddSingleton<ProxyRequests>();
+        services.AddLeaderLoop((store, s) => new RequestVerdictLoop(
+            store, s.Get<ProxyRequests>().CollectAsync, s.Ids(), s.Time()));
     }
 }

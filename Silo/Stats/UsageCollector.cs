@@ -123,7 +123,8 @@ public sealed class UsageCollector(ISwarmStore store, Func<IGrainFactory?> grain
     private static TaskSample SampleOf(TaskUsage usage) =>
         new(usage.TaskId, PointOf(usage.Usage), usage.OomKills) { PeakMemoryBytes = Bounded(usage.PeakMemoryBytes) };
 
-    private static bool HasRoute(StoreView view, RequestCounts counts) => view.Find<Service>(counts.ServiceId)?.ActiveSpec().Routes.Any(r => r.Name == counts.Route) == true;
+    private static bool HasRoute(StoreView view, RequestCounts counts) =>
+        ProxyItems.RoutesOf(view.Find<Service>(counts.ServiceId)).Any(route => route.Name == counts.Route);
 
     private static UsagePoint? PointOf(ResourceUsage? usage) => usage is null ? null : new UsagePoint(
         0,

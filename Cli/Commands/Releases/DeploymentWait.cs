@@ -87,6 +87,12 @@ internal sealed class DeploymentWait
         {
             var writer = AwaitsRelease ? Output : _globals.Error;
             await writer.WriteLineAsync(ReleaseTexts.Success(Release.Current, _stack));
+            foreach (var entry in Release.Current.Services.Where(entry => entry.UntestedReason.Length > 0))
+            {
+                await _globals.Error.WriteLineAsync(
+                    $"{entry.Name} is untested: {entry.UntestedReason}. "
+                    + "A readiness check, the label swarmorleans.ready=PORT/PATH, needs no visitors.");
+            }
         }
 
         await new RouteReport(_globals, _result).WriteAsync(Output, _response, cancellationToken);

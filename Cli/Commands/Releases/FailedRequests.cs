@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Releases;
 
-/// <summary>Finds released services that are ready and yet fail their requests.</summary>
+/// <summary>Finds released services that fail their requests, where the managers are too old to.</summary>
 internal static class FailedRequests
 {
     private const int SampleSize = 20;

@@ -52,7 +52,7 @@ internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
                 await output.WriteLineAsync(Line(route, proxy));
             }
 
-            if (response.Release is { } release)
+            if (response.Release is { JudgesRequests: false } release)
             {
                 var warnings = await FailedRequests.FindAsync(
                     globals.Connect(result), release, routes, TimeProvider.System, cancellationToken);

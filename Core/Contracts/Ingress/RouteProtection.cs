@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace SwarmOrleans.Contracts;
 
 /// <summary>How authentication and allow-lists carry over between the specs of a service. Pure.</summary>
@@ -99,13 +101,27 @@ public static class RouteProtection
         return open;
     }
 
+    // The clients that both lists allow. A list that replaces all of the earlier one applies, as new credentials do.
+    private static IEnumerable<string> Narrow(IEnumerable<string> earlier, IEnumerable<string> later)
+    {
+        var kept = later.Where(range => IsWithin(range, earlier)).ToList();
+        var widened = earlier.Where(range => IsWithin(range, later) && !IsWithin(range, kept));
+        var both = kept.Concat(widened).ToList();
+        return both.Count > 0 ? both : later;
+    }
+
+    private static bool IsWithin(string range, IEnumerable<string> ranges) =>
+        RouteSyntax.ParseRange(range) is { } inner
+        && ranges.Select(RouteSyntax.ParseRange).OfType<IPNetwork>()
+            .Any(outer => outer.PrefixLength <= inner.PrefixLength && outer.Contains(inner.BaseAddress));
+
     private static ServiceRoute Protect(ServiceRoute route, ServiceRoute? model)
     {
         var next = route.Clone();
         if (model is { Allow.Count: > 0 })
         {
             next.Allow.Clear();
-            next.Allow.AddRange(model.Allow);
+            next.Allow.AddRange(Narrow(route.Allow, model.Allow));
         }
 
         if (model is { IsAuthenticated: true } && route.IsForwarded)

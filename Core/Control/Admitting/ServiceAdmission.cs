@@ -17,6 +17,7 @@ internal static class ServiceAdmission
         PauseRule.Apply,
         ReplacedNodeRules.MovePins,
         ReplacedNodeRules.MoveClaims,
+        EarlierRouteRule.Apply,
 
         // These refuse what cannot work.
         SpecRules.RequireSupport,

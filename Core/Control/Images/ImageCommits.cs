@@ -45,25 +45,19 @@ internal static class ImageCommits
     }
 
     /// <summary>Other inputs can give the deployed image, and so no release. The next machine must know them.</summary>
-    public static void Amend(StoreView view, StoreTransaction transaction, Release? last, ReleaseNote? note)
+    public static void Amend(StoreView view, Release next, ReleaseNote? note)
     {
-        if (last is null || note is not { ImageInputs.Count: > 0 })
+        if (note is not { ImageInputs.Count: > 0 })
         {
             return;
         }
 
-        var next = last.Clone();
-        foreach (var (_, image) in ImagesOf(view.Find<ReleaseSpecs>(last.Id)))
+        foreach (var (_, image) in ImagesOf(view.Find<ReleaseSpecs>(next.Id)))
         {
             if (note.ImageInputs.TryGetValue(image, out var built))
             {
                 next.ImageInputs[image] = built;
             }
-        }
-
-        if (!next.Equals(last))
-        {
-            transaction.Update(next);
         }
     }
 

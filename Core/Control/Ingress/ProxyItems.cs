@@ -14,6 +14,7 @@ public static class ProxyItems
 {
     // Every proxy node gets the same item.
     private static readonly ConditionalWeakTable<IStoreObject, ProxyItem> Shared = [];
+    private static readonly ConditionalWeakTable<Service, IReadOnlyList<ServiceRoute>> Routes = [];
     private static readonly ConditionalWeakTable<IngressSpec, ConstraintSet> Constraints = [];
 
     /// <summary>Whether the node runs the proxy.</summary>
@@ -22,8 +23,8 @@ public static class ProxyItems
 
     /// <summary>The routes that are served for the service. Protection waits for no canary or dependency.</summary>
     public static IReadOnlyList<ServiceRoute> RoutesOf(Service? service) =>
-        service is { Spec: not null, PendingDelete: false }
-            ? RouteProtection.Merge(service.ActiveSpec().Routes, service.Spec.Routes)
+        service is { Spec.Routes.Count: > 0 } or { PreviousSpec.Routes.Count: > 0 } && !service.PendingDelete
+            ? Routes.GetValue(service, ServedRoutes.Of)
             : [];
 
     /// <summary>Keeps the console's host from wildcard routes, and sends its visitors on. Null if it is off.</summary>
@@ -87,20 +88,26 @@ public static class ProxyItems
         var isOverlay = transport == RouteTransport.Overlay;
         var isMapped = !isOverlay && !node.Description.RunsProcesses() && !task.Networks.Any(n => n.Network.DriverName() == NetworkFacts.Host);
         var address = isOverlay ? task.Networks.FirstOrDefault(n => n.Network.IsIngress())?.Addresses.FirstOrDefault()?.Split('/')[0] : view.Find<Manager>(node.Id)?.Addr ?? TrafficRules.HostAddressOf(node);
-        return !IPEndPoint.TryParse(address ?? "", out var endpoint) || PortsOf(view, service, task, isMapped) is not { } ports ? null : new ProxyBackend
+        if (!IPEndPoint.TryParse(address ?? "", out var endpoint))
+        {
+            return null;
+        }
+
+        var backend = new ProxyBackend
         {
             ServiceId = service.Id,
             Address = endpoint.Address.ToString(),
             IsOverlay = isOverlay,
             IsOpen = task.DesiredState <= TaskState.Running && !task.Lost && !task.DrainsForCommand(),
             CanaryId = task.CanaryId(),
-            Ports = { ports },
+            SpecVersion = task.SpecVersion?.Index ?? 0,
         };
+        return TryAddRoutes(backend, view, service, task, isMapped) ? backend : null;
     }
 
     /// <summary>The port of the task itself to which the route leads.</summary>
     internal static uint TargetPortOf(StoreView view, Service service, SwarmTask task, ServiceRoute route) =>
-        TargetPortIn(SpecOf(view, service, task), route);
+        OwnRouteOf(service, task, SpecOf(view, service, task), route)?.TargetPort ?? 0;
 
     private static ProxyItem SharedItemOf(StoreView view, Service service)
     {
@@ -119,6 +126,12 @@ public static class ProxyItems
         item.Name = service.Spec.Annotations.Name;
         item.Owner = service.Owner;
         item.CanaryPercent = service.CanaryPercent();
+        if (service.EarlierRoutes.Count > 0)
+        {
+            var claimed = service.Spec.Routes.Concat(service.ActiveSpec().Routes).Select(route => route.Name);
+            item.RetainedRoutes.AddRange(routes.Select(route => route.Name).Except(claimed));
+        }
+
         item.AuthPaths.Add(service.AuthPaths);
         item.ResponseHeaders.Add(ResponseHeaders.Of(service.ActiveSpec()));
         foreach (var name in routes.Select(route => route.BasicAuth).Where(name => name.Length > 0).Distinct())
@@ -135,8 +148,17 @@ public static class ProxyItems
     private static IEnumerable<uint> TargetPortsIn(IEnumerable<ServiceSpec?> specs) =>
         specs.SelectMany(spec => spec.ForwardedRoutes()).Select(route => route.TargetPort);
 
-    private static uint TargetPortIn(ServiceSpec spec, ServiceRoute route) =>
-        (spec.ForwardedRoutes().FirstOrDefault(r => r.Host == route.Host && r.Path == route.Path) ?? route).TargetPort;
+    // An update that older managers have begun has no earlier routes, and only its ports follow the tasks.
+    private static ServiceRoute? OwnRouteOf(Service service, SwarmTask task, ServiceSpec spec, ServiceRoute route)
+    {
+        if (service.EarlierRoutes.Count > 0)
+        {
+            return ServedRoutes.OwnRouteOf(service, task, route);
+        }
+
+        var port = (spec.ForwardedRoutes().FirstOrDefault(r => r.Name == route.Name) ?? route).TargetPort;
+        return port == route.TargetPort ? route : new ServiceRoute(route) { TargetPort = port };
+    }
 
     // An update may change the image and its port together: each task keeps the port of its own version.
     private static ServiceSpec SpecOf(StoreView view, Service service, SwarmTask task) =>
@@ -146,18 +168,48 @@ public static class ProxyItems
     private static IEnumerable<ServiceSpec> EarlierSpecs(StoreView view, Service service) =>
         (view.Find<ServiceProgress>(service.Id)?.Revisions.Select(r => r.Spec) ?? []).Append(service.PreviousSpec).OfType<ServiceSpec>();
 
-    // Null if a container has not published one of the ports: at its node's address, that is another program's.
-    private static Dictionary<uint, uint>? PortsOf(StoreView view, Service service, SwarmTask task, bool isMapped)
+    // False if a container has not published one of the ports: at its node's address, that is another program's.
+    private static bool TryAddRoutes(
+        ProxyBackend backend, StoreView view, Service service, SwarmTask task, bool isMapped)
     {
-        var (own, ports) = (SpecOf(view, service, task), new Dictionary<uint, uint>());
-        foreach (var route in RoutesOf(service).Where(r => r.IsForwarded).DistinctBy(r => r.TargetPort))
+        var spec = SpecOf(view, service, task);
+        var routes = RoutesOf(service).Where(route => route.IsForwarded).ToList();
+        var ports = new Dictionary<uint, uint>();
+        foreach (var route in routes)
         {
-            var target = TargetPortIn(own, route);
-            ports[route.TargetPort] = isMapped ? task.Status.PortStatus?.Ports.FirstOrDefault(p => RouteSettings.IsOnHost(p) && p.TargetPort == target)?.PublishedPort ?? 0 : target;
+            if (OwnRouteOf(service, task, spec, route) is not { } own)
+            {
+                backend.Routes[route.Name] = new BackendRoute();
+                continue;
+            }
+
+            var port = isMapped ? HostPortOf(task, own.TargetPort) : own.TargetPort;
+            if (port is 0 or > ushort.MaxValue)
+            {
+                return false;
+            }
+
+            ports.TryAdd(route.TargetPort, port);
+            if (port != ports[route.TargetPort] || StrippedPrefixOf(own) != StrippedPrefixOf(route))
+            {
+                backend.Routes[route.Name] = new BackendRoute { Port = port, StrippedPrefix = StrippedPrefixOf(own) };
+            }
         }
 
-        return ports.Values.Any(p => p is 0 or > ushort.MaxValue) ? null : ports.Where(p => p.Key != p.Value).ToDictionary();
+        // An older proxy sends it the requests of all routes, which must not reach another program's port.
+        foreach (var route in routes)
+        {
+            ports.TryAdd(route.TargetPort, ports.Values.FirstOrDefault());
+        }
+
+        backend.Ports.Add(ports.Where(port => port.Key != port.Value).ToDictionary());
+        return !ports.ContainsValue(0);
     }
+
+    private static string StrippedPrefixOf(ServiceRoute route) => route.StripPrefix ? route.Path : "";
+
+    private static uint HostPortOf(SwarmTask task, uint target) => task.Status.PortStatus?.Ports
+        .FirstOrDefault(port => RouteSettings.IsOnHost(port) && port.TargetPort == target)?.PublishedPort ?? 0;
 
     private static ProxySettings SettingsOf(IngressConfig config) => new()
     {

@@ -87,6 +87,9 @@ public static class RouteQueries
         .Order(StringComparer.Ordinal)
         .Take(MaxProblems);
 
+    private static int PortOf(ProxyBackend backend, ServiceRoute route) =>
+        (int?)backend.Routes.GetValueOrDefault(route.Name)?.Port ?? backend.PortFor(route.TargetPort);
+
     private static IEnumerable<RouteStatus> StatusesOf(StoreView view, Service service, Lazy<List<Node>> older)
     {
         var backends = view.Tasks.OfService(service.Id).OrderBy(t => t.Slot).Select(t => (Task: t, Backend: ProxyItems.BackendOf(view, t)!)).Where(b => b.Backend is { IsOpen: true }).ToList();
@@ -104,11 +107,11 @@ public static class RouteQueries
             },
             Backends =
             {
-                backends.Where(_ => route.IsForwarded).Select(b => new RouteBackend
+                backends.Where(b => route.IsForwarded && PortOf(b.Backend, route) > 0).Select(b => new RouteBackend
                 {
                     TaskId = b.Task.Id,
                     NodeId = b.Task.NodeId,
-                    Address = new IPEndPoint(IPAddress.Parse(b.Backend.Address), b.Backend.PortFor(route.TargetPort)).ToString(),
+                    Address = new IPEndPoint(IPAddress.Parse(b.Backend.Address), PortOf(b.Backend, route)).ToString(),
                     IsCanary = b.Task.IsCanary(),
                 }),
             },

@@ -29,7 +29,7 @@ public static class ReleaseProblems
         var cause = $"release {release.Number} has failed{ProblemTexts.TaskError}{release.Reason}";
         var target = RollbackTargetOf(view, stack);
         var tasks = release.Services.Select(entry => view.Find<SwarmTask>(entry.FailedTaskId)).OfType<SwarmTask>();
-        var isUpgrading = tasks.Any(SlowStarts.MayBeUpgrading);
+        var isUpgrading = tasks.Any(task => SlowStarts.MayBeUpgrading(view.Find<Service>(task.ServiceId), task));
         var isLate = !isUpgrading && tasks.Any(IsLateOnData);
         var hasBrokenCheck = tasks.Any(SlowStarts.HasBrokenCheck);
         var kept = release.Services.Where(IsKept).Select(entry => entry.Name).ToList();
@@ -72,7 +72,7 @@ public static class ReleaseProblems
     internal static Release? FailedRelease(StoreView view, string stack)
     {
         var last = ReleaseHistory.LastDecided(view.ReleasesOf(stack));
-        if (last is null || last.Outcome == Outcome.Succeeded)
+        if (last is null || last.Outcome == Outcome.Succeeded || last.IsReverted)
         {
             return null;
         }

@@ -5,22 +5,15 @@ using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 
 namespace SwarmOrleans.Control.Monitoring;
 
-/// <summary>The requests of a route in an interval that ends at that time.</summary>
-public readonly record struct RequestInterval(DateTimeOffset End, long Requests, long Errors);
-
 /// <summary>The problems of routes and their certificates. Pure.</summary>
 public static class RouteProblems
 {
-    private const int SampleSize = 5;
-    private const int MinErrors = 3;
     private const int MaxNames = 5;
 
     private static readonly TimeSpan RequestWindow = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan QuietAfter = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan RecoveredAfter = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(14);
     private static readonly TimeSpan IssueDelay = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan StartDelay = TimeSpan.FromSeconds(20);
 
     internal static Remedy CorrectPort { get; } =
         Remedy.Manual("correct the route's port, or make the program listen on it at 0.0.0.0");
@@ -79,33 +72,18 @@ public static class RouteProblems
         ArgumentNullException.ThrowIfNull(route);
         var recent = intervals.Where(interval => interval.End > now - RequestWindow).ToList();
         var isOffOnPurpose = service.IsStopped() || service.Spec.Replicated is { Replicas: 0 };
-        if (isOffOnPurpose || recent.Sum(interval => interval.Errors) < MinErrors)
+        if (isOffOnPurpose || !recent.Exists(interval => interval.Errors > 0))
         {
             return null;
         }
 
-        // Errors from before its oldest ready task say nothing about the present, even if no request has come since.
         var ready = view.Tasks.OfService(service.Id).Where(task => task.IsWanted() && task.IsServing());
         var readySince = ready.Min(task => (DateTimeOffset?)task.StateTime());
-        var requests = 0L;
-        var errors = 0L;
-        foreach (var interval in Enumerable.Reverse(recent))
-        {
-            if (requests >= SampleSize || interval.End - StartDelay < readySince)
-            {
-                break;
-            }
-
-            requests += interval.Requests;
-            errors += interval.Errors;
-        }
-
-        if (errors < MinErrors || (wasFailing ? 4 : 2) * errors < requests || HasRecovered(recent))
+        if (RouteRequestJudge.FailureOf(recent, readySince, wasFailing) is not { } cause)
         {
             return null;
         }
 
-        var cause = $"{errors} of its last {requests} requests have failed with a 5xx status";
         var remedy = Remedy.Manual($"fix the errors that \"swarmctl route logs {route.Host} --errors\" shows");
         var subject = ProblemObjects.Of(service, route);
         return new Symptom(ProblemKinds.RouteFailing, Severity.Critical, subject, cause, remedy)
@@ -150,14 +128,6 @@ public static class RouteProblems
                 Id = $"{ProblemKinds.RoutePort}/{route.Name}",
             });
         }
-    }
-
-    // With few requests, the successes would take minutes to outnumber the errors of the outage.
-    private static bool HasRecovered(List<RequestInterval> recent)
-    {
-        var last = recent.FindLastIndex(interval => interval.Errors > 0);
-        var hasSuccess = recent.Skip(last).Any(interval => interval.Requests > interval.Errors);
-        return hasSuccess && recent[^1].End - recent[last].End >= RecoveredAfter;
     }
 
     private static Remedy RemedyOf(RouteCertificate certificate, string host, bool isConsole)

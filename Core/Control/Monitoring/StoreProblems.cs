@@ -208,7 +208,8 @@ public sealed class StoreProblems(ProblemList list)
         }
 
         var concernsRestore = before?.UndoneMigration is not null || after?.UndoneMigration is not null;
-        if (concernsRestore || after is null or { PendingDelete: true })
+        var hasRecovered = RequestVerdicts.HasFailed(before) && !RequestVerdicts.HasFailed(after);
+        if (concernsRestore || hasRecovered || after is null or { PendingDelete: true })
         {
             _dirty.Add(new Subject(Type.Stack, ProblemObjects.StackOf(service)));
         }

@@ -37,7 +37,7 @@ public static class DataWarnings
                 stopping.Add(change.Name);
             }
 
-            if (replaced.Exists(SlowStarts.MayBeUpgrading))
+            if (replaced.Exists(task => SlowStarts.MayBeUpgrading(service, task)))
             {
                 warnings.Add($"this interrupts {change.Name}, which is not ready yet and may be upgrading its data");
             }

@@ -51,14 +51,14 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
         var retriesFailure = isRetry && failed.Any(entry => entries.ContainsKey(entry.Name));
         if (!hasChanges && !retriesFailure && last?.Outcome == Outcome.Running)
         {
-            ImageCommits.Amend(view, transaction, last, request.Note);
+            Amend(transaction, last);
             return plan.RollbackTo == 0 || plan.RollbackTo == last.RollbackTo ? last : null;
         }
 
         var endsFailure = plan.RollbackTo > 0 && ReleaseHistory.LastDecided(_history)?.Outcome == Outcome.Failed;
         if (!hasChanges && !isRetry && !endsFailure)
         {
-            ImageCommits.Amend(view, transaction, last, request.Note);
+            Amend(transaction, last);
             return null;
         }
 
@@ -77,6 +77,7 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
             Services = { entries.Values },
             Roles = ReleaseJudge.RolesOf(specs),
             IsForRun = isForRun,
+            JudgesRequests = RequestDecisions.AreMade(view),
         };
         transaction.RequireKeyFree(ObjectKind.Release, StoreKeys.ReleaseNumber(release.Stack, release.Number));
         ImageCommits.Record(view, release, specs, request.Note);
@@ -95,6 +96,37 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
     }
 
     private static bool IsLeaving(Service service) => service.SkippedRun is { RemovesService: true };
+
+    // A deployment that changes nothing makes no release, but says something about the earlier ones.
+    private void Amend(StoreTransaction transaction, Release? last)
+    {
+        var decided = ReleaseHistory.LastDecided(_history);
+        foreach (var release in new[] { last, decided }.OfType<Release>().DistinctBy(release => release.Id))
+        {
+            var next = release.Clone();
+            next.IsReverted |= release.Id == decided?.Id && Reverts(release);
+            if (release.Id == last!.Id)
+            {
+                ImageCommits.Amend(view, next, request.Note);
+            }
+
+            if (!next.Equals(release))
+            {
+                transaction.Update(next);
+            }
+        }
+    }
+
+    // The files ask for just what the release's failed services were rolled back to.
+    private bool Reverts(Release release)
+    {
+        var isDeployment = plan.RollbackTo == 0 && request is { OneOffService: null, Intent: not ChangeIntent.Scale };
+        var failed = release.Services.Where(entry => entry.Outcome != Outcome.Succeeded).Select(entry => entry.Name);
+        return isDeployment
+            && release.Outcome is Outcome.RolledBack or Outcome.Failed
+            && failed.Any()
+            && !failed.Except(request.Services.Select(spec => spec.Annotations.Name)).Any();
+    }
 
     // A service may complete after its release has ended. That is recorded before its tasks are replaced.
     private void UpdateHistory(StoreTransaction transaction, Release added)

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
@@ -74,6 +75,10 @@ public static class ManagerCapabilities
             ? "a migration that was rolled back"
         : capability == NodeCapabilities.Admission && view.Count<StackOrder>() > 0 ? "the swarm"
         : capability == NodeCapabilities.Releases && view.Count<Release>() > 0 ? "the swarm"
+        : capability == NodeCapabilities.RequestVerdicts && view.All<Service>().Any(RequestVerdicts.IsOpen)
+            ? "a release"
+        : capability == NodeCapabilities.EarlierRoutes && view.All<Service>().Any(s => s.EarlierRoutes.Count > 0)
+            ? "an update"
         : capability == NodeCapabilities.Notifications && view.Count<NotificationChannel>() > 0 ? "the swarm"
         : capability == NodeCapabilities.OffsiteBackups
             && view.Count<BackupTarget>() + view.Count<VolumeRestore>() + view.Count<Recovery>() > 0

@@ -16,6 +16,7 @@ internal static class ServiceSettings
         .. SettingTable.All.SelectMany(s => s.Labels).Select(l => l.Key),
         DockerSocketMount.Label,
         Restoring.ManualSteps.Label,
+        Orchestration.RequestVerdicts.Label,
         .. BackupNames.Labels,
         .. AppHostLabels.Keys,
     ];
@@ -63,6 +64,7 @@ internal static class ServiceSettings
         RestartSettings.Validate(spec);
         BackupLabels.Validate(spec);
         AppHostLabels.Validate(spec);
+        Releases.RequestDecisions.ValidateLabel(spec);
         ProjectSpecs.Derive(spec, stored, isDeployer: UserCall.Deployer is not null);
         ManagerCapabilities.Require(view, stored, spec);
         return spec;

@@ -153,6 +153,7 @@ internal static class ServiceChange
     /// <summary>A spec that was set waits for its dependencies. A job then runs from its beginning (JOB-2), unless it has a schedule.</summary>
     public static void Begin(Service? stored, Service service, bool isRollback, Timestamp now)
     {
+        RequestVerdicts.Carry(stored, service);
         SkippedRuns.Carry(stored, service, isRollback);
         DependencyGate.Apply(stored, service, isRollback);
         CanaryGate.Apply(stored, service, isRollback, now);

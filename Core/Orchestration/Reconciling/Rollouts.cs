@@ -69,6 +69,10 @@ public static class Rollouts
             next.Rollout ??= new RolloutStatus();
             next.Rollout.PausedByOperator = true;
         }
+        else
+        {
+            RequestVerdicts.Reopen(next);
+        }
 
         if (state == State.Updating && next.Rollout is { } rollout)
         {

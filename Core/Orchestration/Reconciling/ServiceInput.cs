@@ -59,6 +59,9 @@ public sealed class ServiceInput
     /// <summary>Whether every manager passes prefetch requests on to agents. Called only while an update changes the image.</summary>
     public Func<bool> ManagersPrefetch { get; init; } = () => false;
 
+    /// <summary>Whether every manager knows the routes of outdated tasks. Called only for a rollback.</summary>
+    public Func<bool> KeepsEarlierRoutes { get; init; } = () => true;
+
     /// <summary>Whether every manager knows lost tasks. Called only for a task on a DOWN node.</summary>
     public Func<bool> KeepsLostTasks { get; init; } = () => true;
 

@@ -40,6 +40,7 @@ public static class ServiceReconciler
             EvictionStep.Run(work, input.UsesLockedVolume, held);
             PlacementWaits.Record(work, wait: null);
             UpdateWatch.SuspendDeadlines(work);
+            EarlierRouteStep.Run(work);
             HistoryStep.RemoveRetired(work);
             return work.Finish();
         }
@@ -75,6 +76,7 @@ public static class ServiceReconciler
         }
 
         RoutedPortsStep.Run(work);
+        EarlierRouteStep.Run(work);
         ReadinessStep.Run(work);
         HistoryStep.Run(work);
         return work.Finish();

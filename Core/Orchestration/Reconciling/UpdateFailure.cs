@@ -15,10 +15,18 @@ internal static class UpdateFailure
     {
         var wantsRollback = work.Service.UpdateStatus?.State != State.RollbackStarted && config.FailureAction == Action.Rollback;
         NoteFailure(work, failed);
-        if ((wantsRollback ? TryRollBack(work, CauseOf(failed)) : "") is { } obstacle)
+        if ((wantsRollback ? TryRollBack(work, CauseOf(work, failed)) : "") is { } obstacle)
         {
             Pause(work, slots, failed, obstacle);
         }
+    }
+
+    /// <summary>The new tasks run, and fail their requests (REL-14).</summary>
+    public static void ActOnRequests(Workspace work, ProgressIndex<SlotKey, Slot> slots, UpdateConfig config)
+    {
+        var task = work.Tasks.Where(t => t.IsWanted() && !work.IsDirty(t)).InTime().MaxBy(t => t.IsServing());
+        RolloutRules.NoteFailure(work.EditService(), work.Service.RequestVerdict.Reason, task?.Id ?? "");
+        Act(work, slots, config, new Slot { TaskId = task?.Id ?? "" });
     }
 
     public static void Pause(Workspace work, ProgressIndex<SlotKey, Slot> slots, Slot failed, string obstacle = "")
@@ -36,7 +44,7 @@ internal static class UpdateFailure
 
         var status = work.EditService().UpdateStatus;
         status.State = isRollback ? State.RollbackPaused : State.Paused;
-        status.Message = $"{(isRollback ? "rollback" : "update")} paused {CauseOf(failed)}{obstacle}";
+        status.Message = $"{(isRollback ? "rollback" : "update")} paused {CauseOf(work, failed)}{obstacle}";
     }
 
     private static void NoteFailure(Workspace work, Slot failed)
@@ -58,6 +66,9 @@ internal static class UpdateFailure
 
         RolloutRules.NoteFailure(work.EditService(), cause, failed.TaskId);
     }
+
+    private static string CauseOf(Workspace work, Slot failed) =>
+        RequestVerdicts.HasFailed(work.Service) ? $"since {work.Service.RequestVerdict.Reason}" : CauseOf(failed);
 
     private static string CauseOf(Slot failed) => failed.PullError.Length > 0 ? $"before stopping task {failed.TaskId}: {failed.PullError}"
         : failed.Overdue ? $"since task {failed.TaskId} did not run within the progress deadline"
@@ -100,6 +111,7 @@ internal static class UpdateFailure
 
     private static void RollBack(Workspace work, RollbackTarget target, IReadOnlyList<PortConfig> ports, string cause)
     {
+        var failed = work.Service.Clone();
         var service = work.EditService();
         service.Endpoint = ServicePorts.EndpointWith(service.Endpoint, target.Spec.Endpoint, ports);
         service.Spec = target.Spec;
@@ -113,5 +125,9 @@ internal static class UpdateFailure
             Message = $"update rolled back {cause}",
         };
         work.Progress.Update = null;
+        if (work.KeepsEarlierRoutes())
+        {
+            EarlierRouteStep.Record(failed, service, work.Tasks, work.FindNode);
+        }
     }
 }

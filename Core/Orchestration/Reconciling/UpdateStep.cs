@@ -89,6 +89,16 @@ internal sealed class UpdateStep
             return;
         }
 
+        if (RequestVerdicts.FailsRequests(_work.Service) && UpdateWatch.ActsOnFailures(_config))
+        {
+            if (RequestVerdicts.HasFailed(_work.Service))
+            {
+                UpdateFailure.ActOnRequests(_work, _slots, _config);
+            }
+
+            return;
+        }
+
         // Slots that are scaled away hold up no others. One whose node was paused meanwhile still counts: its new task is on its way.
         var present = slots.Select(s => s.Key).ToHashSet();
         _slots.RemoveWhere(s => !present.Contains(KeyOf(s)) && !OverlapStep.HasStaying(_work, KeyOf(s)));
@@ -279,7 +289,8 @@ internal sealed class UpdateStep
         }
 
         var last = _slots.All.Select(s => s.SettledAt.ToDateTimeOffset()).DefaultIfEmpty(DateTimeOffset.MinValue).Max();
-        var isWatched = _config.FailureAction != UpdateConfig.Types.FailureAction.Continue;
+        var isWatched = _config.FailureAction != UpdateConfig.Types.FailureAction.Continue
+            || RequestVerdicts.IsOpen(_work.Service);
         if (isWatched && _slots.Count > 0 && last + UpdateWatch.Monitor(_config) is var end && end > _work.Now)
         {
             _work.Wake(end);
@@ -291,6 +302,16 @@ internal sealed class UpdateStep
         if (_slots.All.FirstOrDefault(s => s.PullError.Length > 0 && behind.Contains(KeyOf(s))) is { } unpulled)
         {
             UpdateFailure.Pause(_work, _slots, unpulled);
+            return;
+        }
+
+        if (RequestVerdicts.IsOpen(_work.Service))
+        {
+            if (!_work.Service.RequestVerdict.IsDue)
+            {
+                _work.EditService().RequestVerdict.IsDue = true;
+            }
+
             return;
         }
 

@@ -59,6 +59,10 @@ internal static class UpdateWatch
         }
     }
 
+    /// <summary>False if the update goes on even if all of its tasks fail.</summary>
+    public static bool ActsOnFailures(UpdateConfig config) =>
+        config is { FailureAction: not UpdateConfig.Types.FailureAction.Continue, MaxFailureRatio: < 1 };
+
     /// <summary>The slot that was one failure too many; null while there are not too many.</summary>
     public static Slot? FailureToActOn(UpdateRun run, ProgressIndex<SlotKey, Slot> slots, UpdateConfig config)
     {

@@ -59,6 +59,8 @@ internal sealed class Workspace
 
     public Func<bool> CarriesBackoff => _input.CarriesBackoff;
 
+    public Func<bool> KeepsEarlierRoutes => _input.KeepsEarlierRoutes;
+
     public bool HasStoredProgress => _input.Progress is not null;
 
     public ProgressIndex<string, DelayedStart> Starts { get; }

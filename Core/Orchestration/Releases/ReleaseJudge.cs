@@ -150,9 +150,27 @@ public static class ReleaseJudge
                 IsMigration = migrations.Contains(entry.Name),
             };
             verdicts[entry.Name] = judge.Decide();
+            NoteRequests(entry, input.Service);
+            entry.AwaitsRequests = verdicts[entry.Name].AwaitsRequests;
         }
 
         return verdicts;
+    }
+
+    private static void NoteRequests(ReleasedService entry, Service? service)
+    {
+        var isOfEarlierRelease = entry is { Change: ReleasedService.Types.Change.None, AwaitsRequests: false };
+        if (isOfEarlierRelease || RequestVerdicts.Of(service) is not { } verdict)
+        {
+            return;
+        }
+
+        entry.UntestedReason = verdict.State == RequestVerdict.Types.State.Untested ? verdict.Reason : "";
+        if (verdict.Warning.Length > 0)
+        {
+            var other = service!.Rollout?.Warning ?? "";
+            entry.Warning = other.Length > 0 ? $"{other}; {verdict.Warning}" : verdict.Warning;
+        }
     }
 
     // A dependency that is in the release has its own verdict, which may overrule a passing failure.

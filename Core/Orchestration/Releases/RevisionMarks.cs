@@ -39,6 +39,7 @@ internal static class RevisionMarks
         // Without an update, nothing has shown yet that its tasks work.
         last.IsUnfinished = work.Service is { UpdateStatus: null, Spec.Replicated: not { Replicas: 0 } }
             && !work.Tasks.Any(HasWorked);
+        last.IsUnfinished |= RequestVerdicts.FailsRequests(work.Service);
 
         bool HasWorked(SwarmTask task) =>
             (task.IsServing() || task.Observed() == TaskState.Complete) && !work.IsDirty(task);

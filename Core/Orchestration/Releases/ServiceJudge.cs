@@ -89,6 +89,11 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
         }
 
         var verdict = OfTasks(work);
+        if (verdict.Outcome == Outcome.Succeeded && service.Canary is null)
+        {
+            verdict = OfRequests(service, verdict);
+        }
+
         return isPaused && verdict.Outcome == Outcome.Failed ? WithChoices(work, verdict) : verdict;
     }
 
@@ -169,6 +174,25 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
         var mayHaveClosedPort = service.Spec.IsRouted()
             && work.Now < release.StartedAt.ToDateTimeOffset() + PortCheckTime;
         return mayHaveClosedPort ? ServiceVerdict.Pending : verdict;
+    }
+
+    private ServiceVerdict OfRequests(Service service, ServiceVerdict success)
+    {
+        if (RequestVerdicts.HasFailed(service))
+        {
+            var taskId = service.Rollout?.FailedTaskId ?? "";
+            return new ServiceVerdict(Outcome.Failed, service.RequestVerdict.Reason, taskId);
+        }
+
+        if (RequestVerdicts.IsOpen(service))
+        {
+            return ServiceVerdict.Pending with { AwaitsRequests = true };
+        }
+
+        // The protection of the old tasks ends when they have stopped.
+        var hasEarlierRoutes = service.EarlierRoutes.Any(earlier => earlier.IsIdle)
+            && !ReleaseJudge.IsOverdue(release, service, input.Now);
+        return hasEarlierRoutes ? ServiceVerdict.Pending : success;
     }
 
     // Null if the state of the tasks decides.

@@ -16,6 +16,9 @@ internal sealed record ServiceVerdict(Outcome Outcome, string Reason = "", strin
     /// <summary>Set while its rollout or start waits for a dependency.</summary>
     public DependencyWait? Wait { get; init; }
 
+    /// <summary>Its tasks are well, and the verdict on their requests is open.</summary>
+    public bool AwaitsRequests { get; init; }
+
     public static ServiceVerdict Failed(string reason, SwarmTask? task = null) =>
         new(Outcome.Failed, reason, task?.Id ?? "");
 }

@@ -10,6 +10,16 @@ public static class SlowStarts
     /// <summary>Its container runs, has not been ready since it started, and has a writable volume.</summary>
     public static bool MayBeUpgrading(SwarmTask task) => IsStarting(task) && HasData(task);
 
+    /// <summary>The same, or it is a new task with such a volume that listens and fails its requests.</summary>
+    public static bool MayBeUpgrading(Service? service, SwarmTask task)
+    {
+        var failsRequests = RequestVerdicts.FailsRequests(service)
+            && task.SpecVersion?.Index >= service!.RequestVerdict.SpecVersion
+            && task.IsWanted()
+            && task.IsServing();
+        return (failsRequests || IsStarting(task)) && HasData(task);
+    }
+
     /// <summary>The image lacks the program of its health check, so no wait makes it ready.</summary>
     public static bool HasBrokenCheck(SwarmTask task)
     {
@@ -63,7 +73,8 @@ public static class SlowStarts
 
     /// <summary>A new task that may be upgrading its data, and has not crashed; null for none.</summary>
     internal static SwarmTask? FindUpgrading(Workspace work) => work.Tasks
-        .Where(task => MayBeUpgrading(task) && !work.IsDirty(task) && !ExcusedExits.HasCrashed(work, task))
+        .Where(task => MayBeUpgrading(work.Service, task))
+        .Where(task => !work.IsDirty(task) && !ExcusedExits.HasCrashed(work, task))
         .MinBy(task => task.Id, StringComparer.Ordinal);
 
     /// <summary>What the user can do about such a task.</summary>

@@ -190,6 +190,12 @@ internal static class IndexKeys
             }
         }
 
+        var earlier = service.EarlierRoutes.SelectMany(entry => entry.Routes);
+        foreach (var route in earlier.Where(route => route.BasicAuth.Length > 0 && !service.PendingDelete))
+        {
+            AddOnce(keys, IndexName.HolderOfKey, StoreKeys.RouteSecret(route.BasicAuth));
+        }
+
         if (service.Spec?.Endpoint?.RouteTransport == RouteTransport.Overlay)
         {
             AddOnce(keys, IndexName.HolderOfKey, StoreKeys.UseOfIngress);

@@ -40,13 +40,13 @@ internal sealed class CounterProject(TestLab lab)
     private int _visits;
 
     /// <summary>Debian's Node loads some built-in modules from files.</summary>
-    private static LabImage NodeImage => new("node:22-alpine")
+    public static LabImage NodeImage => new("node:22-alpine")
     {
         Programs = ["busybox", "node"],
         Files = [.. NodeModules.Select(module => $"/usr/share/nodejs/{module}").Where(Path.Exists)],
     };
 
-    private static LabImage PostgresImage => LabImage.Postgres with
+    public static LabImage PostgresImage => LabImage.Postgres with
     {
         Name = "postgres:15-alpine",
         Scripts = LabImage.Postgres.Scripts.ToDictionary(

@@ -52,6 +52,12 @@ public sealed class ReleaseTests(SharedLab shared) : SharedLabTest(shared)
         Assert.Equal(["1", "2"], load.Bodies.Keys.Order(StringComparer.Ordinal));
         var history = await CtlAsync("compose -p store history");
         Assert.Matches("(?s)team +succeeded.*succeeded.*rolled back.*rolled back.*succeeded", history);
+
+        await using var visitors = new SteadyLoad(Client, Hosts, "store.test", "/cgi-bin/slow");
+        const string Break = "sed -i \"2i cat >/dev/null; echo Status: 500 X; echo; exit\" /www/cgi-bin/slow";
+        var broken = await Client.ShellFailsAsync(Up($"VERSION=6 START='{Break}'"));
+        Assert.Matches("rolled back: .* requests to its new tasks have failed", broken);
+        await visitors.StopAsync();
         await CtlAsync("compose -p store down");
         await Swarm.CtlAsync("ingress", "disable");
     }

@@ -9,6 +9,7 @@ using SwarmOrleans.Silo.Keys;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Silo.Managers;
 using SwarmOrleans.Silo.Networking;
+using SwarmOrleans.Silo.Releasing;
 
 namespace SwarmOrleans.Tests.Simulation.World;
 
@@ -19,6 +20,7 @@ internal static class SimLoops
     {
         [typeof(AutoscalerLoop)] = "it reads usage samples from grains, and the simulation has no Orleans",
         [typeof(CanaryLoop)] = "it reads request counts from grains, and the simulation has no Orleans",
+        [typeof(RequestVerdictLoop)] = "it asks the nodes' proxies, and simulated nodes run none",
         [typeof(NetworkKeyLoop)] = "its keys come from the system's random generator, so a seed would not repeat",
         [typeof(DataKeyLoop)] = "it rewrites key files and asks other managers over gRPC; all share one keyring here",
         [typeof(RootRotationLoop)] = "simulated nodes have no certificates to renew",

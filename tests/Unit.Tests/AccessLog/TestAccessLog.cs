@@ -43,7 +43,11 @@ internal sealed class TestAccessLog : IDisposable
         Cause: null);
 
     public static Route RouteOf(string host, string serviceId) =>
-        new(new ServiceRoute { Host = host }, serviceId, new LoadBalancer(), new()) { Service = new(new(), null) };
+        new(new ServiceRoute { Host = host }, serviceId, new LoadBalancer(), new())
+        {
+            Service = new(new(), null),
+            Recent = new(TimeProvider.System),
+        };
 
     public static IEnumerable<string> Paths(int first, int count) =>
         Enumerable.Range(first, count).Select(i => $"/{i}");

@@ -45,6 +45,9 @@ internal sealed class ReleaseWorld
     /// <summary>If set, it runs the tasks, and they restart in place.</summary>
     public LastingContainers? Containers { get; init; }
 
+    /// <summary>If set, it is called every second.</summary>
+    public Func<Task>? OnStep { get; set; }
+
     public TrialStore Store { get; }
 
     public StoreView View => Store.Current;
@@ -212,6 +215,11 @@ internal sealed class ReleaseWorld
             {
                 Commit(new StoreTransaction().Update(next));
             }
+        }
+
+        if (OnStep is not null)
+        {
+            await OnStep();
         }
 
         foreach (var transaction in new ReleaseLoop(Store, _ids, Time).Decide(View))

@@ -104,6 +104,10 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         {
             service.Rollout = new RolloutStatus { Rule = RolloutStatus.Types.Rule.Release };
             service.HasSafeDefaults |= view.Find<Service>(service.Id) is null;
+            if (service.Spec.IsRouted() && RequestDecisions.AreMade(view))
+            {
+                RequestVerdicts.Open(view.Find<Service>(service.Id), service, view.Tasks.OfService(service.Id));
+            }
         }
 
         ReleaseWrites.RequireValid(request.Note);

@@ -1,0 +1,137 @@
+using SwarmOrleans.Contracts;
+using Outcome = SwarmOrleans.Contracts.RequestGroup.Types.Outcome;
+
+namespace SwarmOrleans.Orchestration;
+
+/// <summary>Compares the requests to a service's new tasks with those to the version before them. Pure.</summary>
+internal sealed class VersionComparison
+{
+    public const int MinRequests = 10;
+
+    private const int MinBaselineRequests = 3;
+    private const int MaxStoredPaths = 32;
+    private const double WaitTolerance = 1.5;
+
+    // Answers and errors that are closer than this are mixed: neither has followed the other.
+    private static readonly TimeSpan Overlap = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<ulong, RequestTally> _oldPaths;
+    private readonly HashSet<ulong> _answered;
+
+    // By each path whose requests usually wait, the longest wait in milliseconds.
+    private readonly Dictionary<ulong, long> _usualWaits;
+
+    public VersionComparison(RequestVerdict verdict, HashSet<ulong> newVersions, IEnumerable<RequestGroup> groups)
+    {
+        var all = new RequestTally(groups);
+        var baseline = verdict.BaselineVersions.Except(newVersions).ToHashSet();
+        var ended = all.Where(group => group.Outcome != Outcome.Pending);
+        Old = ended.Where(group => baseline.Contains(group.SpecVersion));
+        New = ended.Where(group => newVersions.Contains(group.SpecVersion));
+        _oldPaths = Old.ByPath();
+        _answered = [.. _oldPaths.Where(path => WasAnswered(path.Value)).Select(path => path.Key)];
+        var settled = verdict.AnsweredPaths.Where(path => verdict.FailsAlone || !_oldPaths.ContainsKey(path)).ToList();
+        _answered.UnionWith(settled);
+        _usualWaits = _oldPaths.Where(path => UsuallyWaits(path.Value) && !settled.Contains(path.Key))
+            .ToDictionary(path => path.Key, path => path.Value.Groups.Max(group => group.WaitMilliseconds));
+        Judged = New.Where(IsJudged);
+        Latest = Judged.Latest(MinRequests);
+        AwaitsFirstAnswer = Judged.Requests == 0
+            && all.Groups.Exists(group => newVersions.Contains(group.SpecVersion) && IsJudged(group));
+    }
+
+    public RequestTally Old { get; }
+
+    public RequestTally New { get; }
+
+    /// <summary>The requests to new tasks on paths that the version before answered.</summary>
+    public RequestTally Judged { get; }
+
+    public RequestTally Latest { get; }
+
+    /// <summary>All such requests are in flight, and too young to tell.</summary>
+    public bool AwaitsFirstAnswer { get; }
+
+    /// <summary>The busiest paths that the version before answered promptly.</summary>
+    public IEnumerable<ulong> PathsToStore => _answered.Except(_usualWaits.Keys)
+        .OrderByDescending(path => (_oldPaths.GetValueOrDefault(path)?.Answers, path))
+        .Take(MaxStoredPaths);
+
+    /// <summary>The version before has ended in errors, also on paths that once worked.</summary>
+    public bool WasAlreadyFailing
+    {
+        get
+        {
+            var working = Old.Where(group => group.WasEverAnswered && group.Outcome != Outcome.Refused);
+            var errors = working.Groups.TakeWhile(RequestTally.IsError).Where(g => g.Outcome != Outcome.Unanswered);
+            var last = new RequestTally(errors);
+            return last.Requests >= MinBaselineRequests && last.ByPath().Count > 1 && Fails(working.Latest(1), 0.5);
+        }
+    }
+
+    /// <summary>Since the version before last answered a path that the new tasks fail; null if unknown.</summary>
+    public TimeSpan? SinceOldAnswer => Latest.Groups.Where(RequestTally.IsError)
+        .Min(group => _oldPaths.GetValueOrDefault(group.Path)?.SinceAnswer);
+
+    /// <summary>Whether that share of the latest requests fails, and not because of one URL.</summary>
+    public bool NewTasksFail(double share) => Fails(Latest, share) && !IsOneBadUrl();
+
+    /// <summary>Errors that fail no release, but that its author should know of; empty for none.</summary>
+    public string DescribeErrors()
+    {
+        var latest = New.Where(group => !IsUsualWait(group)).Latest(MinRequests);
+        var lasting = latest.ByPath().Values.Where(path => !(path.SinceError > path.SinceAnswer + Overlap));
+        var errors = lasting.Sum(path => path.Errors);
+        if (errors > 0 && 2 * errors >= latest.Requests)
+        {
+            return $"{latest.Errors} of its last {latest.Requests} requests have failed or stayed unanswered";
+        }
+
+        var broken = Judged.ByPath().Values.Count(path => path is { Answers: 0, Errors: >= MinBaselineRequests });
+        if (broken > 0)
+        {
+            return $"it fails all requests for {broken} of the paths that the version before answered";
+        }
+
+        var refused = Latest.CountOf(Outcome.Refused);
+        var wasRefusing = Old.Groups.Exists(group => group.Outcome == Outcome.Refused && IsJudged(group));
+        return refused >= MinBaselineRequests && Latest.Answers == 0 && !wasRefusing
+            ? $"{refused} of its last {Latest.Requests} requests got a 4xx status, where the version before answered"
+            : "";
+    }
+
+    private static bool Fails(RequestTally tally, double share) =>
+        tally.Errors > 0 && tally.Errors >= share * tally.Requests && !tally.HasRecovered;
+
+    private static bool WasAnswered(RequestTally path)
+    {
+        var latest = path.Latest(MinBaselineRequests);
+        var lastErrors = new RequestTally(path.Groups.TakeWhile(RequestTally.IsError));
+        var hasBroken = lastErrors.Requests >= MinBaselineRequests && path.SinceAnswer > path.SinceError + Overlap;
+        return latest.Answers > 0 && !hasBroken && !Fails(latest, 0.5);
+    }
+
+    private static bool UsuallyWaits(RequestTally path) =>
+        4 * path.CountOf(Outcome.AnsweredLate, Outcome.Unanswered) >= path.Requests;
+
+    private bool IsJudged(RequestGroup group) => _answered.Contains(group.Path) && !IsUsualWait(group);
+
+    private bool IsUsualWait(RequestGroup group) => group.Outcome is Outcome.Unanswered or Outcome.Pending
+        && _usualWaits.TryGetValue(group.Path, out var longest)
+        && group.WaitMilliseconds <= longest * WaitTolerance;
+
+    // However often it is asked for, as long as another one works.
+    private bool IsOneBadUrl()
+    {
+        var errors = Latest.Groups.FindAll(RequestTally.IsError);
+        var bad = errors[0];
+        if (errors.Exists(group => group.Path != bad.Path))
+        {
+            return false;
+        }
+
+        var hasOneUrl = bad.Url != 0 && errors.TrueForAll(group => group.Url == bad.Url);
+        var other = Judged.Groups.Find(group => group.Path != bad.Path || (hasOneUrl && group.Url != bad.Url));
+        return other is not null && RequestTally.IsAnswer(other);
+    }
+}

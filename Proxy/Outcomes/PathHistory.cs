@@ -1,0 +1,132 @@
+using SwarmOrleans.Contracts;
+using Outcome = SwarmOrleans.Contracts.RequestGroup.Types.Outcome;
+
+namespace SwarmOrleans.Proxy;
+
+/// <summary>The latest requests for one path, at each of the last few versions of its service.</summary>
+internal sealed class PathHistory
+{
+    private const int MaxVersions = 4;
+    private const int MaxGroups = 16;
+    private const int MaxRankedAnswers = 60;
+    private const long GroupTicks = 2 * TimeSpan.TicksPerSecond;
+
+    // By spec version, oldest first.
+    private readonly Dictionary<ulong, List<Group>> _versions = [];
+    private TimeSpan _usedAt;
+
+    // These leave out canaries, which are compared with them.
+    private long _answered;
+    private long _late;
+    private long _unanswered;
+
+    /// <summary>The lowest is evicted. A scanner displaces no path that works, and a crawler no popular one.</summary>
+    public (bool Works, TimeSpan Until) Rank =>
+        (Works, _usedAt + TimeSpan.FromMinutes(Math.Min(_answered + _late, MaxRankedAnswers)));
+
+    /// <summary>A quarter of its answers were late, or no client has ever waited long enough for one.</summary>
+    public bool UsuallyWaits => Works ? 3 * _late >= _answered : _unanswered > 0;
+
+    private bool Works => _answered + _late > 0;
+
+    public bool HasAnswered(ulong version, TimeSpan since) =>
+        _versions.TryGetValue(version, out var groups) && groups.Exists(group => group.IsAnswer && group.At >= since);
+
+    public void Add(TrackedRequest request, Outcome outcome, Outcome? replaced, TimeSpan now)
+    {
+        _usedAt = now;
+        if (request.Backend.Spec.CanaryId == 0)
+        {
+            _answered += outcome == Outcome.Answered ? 1 : 0;
+            _late += outcome == Outcome.AnsweredLate ? 1 : 0;
+            _unanswered += outcome == Outcome.Unanswered ? 1 : 0;
+        }
+
+        var groups = GroupsOf(request.Backend.Spec.SpecVersion);
+        if (replaced is not null && LatestOf(groups, replaced.Value) is { } revoked && --revoked.Count == 0)
+        {
+            groups.Remove(revoked);
+        }
+
+        var group = LatestOf(groups, outcome);
+        if (group is null || group.At.Ticks / GroupTicks != now.Ticks / GroupTicks)
+        {
+            if (groups.Count == MaxGroups)
+            {
+                groups.RemoveAt(0);
+            }
+
+            group = new Group { Outcome = outcome, Url = request.Key.Url };
+            groups.Add(group);
+        }
+
+        group.Count++;
+        group.At = now;
+        group.WaitMilliseconds = Math.Max(group.WaitMilliseconds, (long)request.Elapsed.TotalMilliseconds);
+        group.Url = group.Url == request.Key.Url ? group.Url : 0;
+    }
+
+    public IEnumerable<RequestGroup> Report(ulong path, TimeSpan now) =>
+        _versions.SelectMany(version => version.Value, (version, group) => new RequestGroup
+        {
+            Path = path,
+            Url = group.Url,
+            SpecVersion = version.Key,
+            Outcome = group.Outcome,
+            Count = group.Count,
+            AgeMilliseconds = (long)(now - group.At).TotalMilliseconds,
+            WaitMilliseconds = group.WaitMilliseconds,
+            WasEverAnswered = Works,
+        });
+
+    private static Group? LatestOf(List<Group> groups, Outcome outcome)
+    {
+        for (var i = groups.Count - 1; i >= 0; i--)
+        {
+            if (groups[i].Outcome == outcome)
+            {
+                return groups[i];
+            }
+        }
+
+        return null;
+    }
+
+    private List<Group> GroupsOf(ulong version)
+    {
+        if (_versions.TryGetValue(version, out var known))
+        {
+            return known;
+        }
+
+        if (_versions.Count == MaxVersions)
+        {
+            EvictVersion();
+        }
+
+        return _versions[version] = [];
+    }
+
+    // A series of failed releases does not displace the version that they were rolled back to.
+    private void EvictVersion()
+    {
+        var oldestFirst = _versions.OrderBy(version => version.Value[^1].At).ToList();
+        var lastGood = oldestFirst.FindLastIndex(version => version.Value[^1].IsAnswer);
+        _versions.Remove(oldestFirst[lastGood == 0 ? 1 : 0].Key);
+    }
+
+    private sealed class Group
+    {
+        public required Outcome Outcome { get; init; }
+
+        public ulong Url { get; set; }
+
+        public uint Count { get; set; }
+
+        public TimeSpan At { get; set; }
+
+        public long WaitMilliseconds { get; set; }
+
+        public bool IsAnswer => Outcome is Outcome.Answered or Outcome.AnsweredLate;
+    }
+}

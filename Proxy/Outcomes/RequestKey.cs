@@ -1,0 +1,45 @@
+using System.Buffers;
+
+namespace SwarmOrleans.Proxy;
+
+/// <summary>Hashes of what a request asks for, the same on every node. No path leaves the proxy. Pure.</summary>
+/// <param name="Path">Of the method, the route's host and the path. Segments that look like IDs count as equal.</param>
+/// <param name="Url">Of all of it, with the query.</param>
+internal readonly record struct RequestKey(ulong Path, ulong Url)
+{
+    private const ulong FnvOffset = 14695981039346656037;
+    private const ulong FnvPrime = 1099511628211;
+    private const int MinHexIdLength = 16;
+
+    private static readonly SearchValues<char> HexId = SearchValues.Create("0123456789abcdefABCDEF-");
+
+    public static RequestKey Of(Exchange exchange) =>
+        Of(exchange.Context.Request.Method, exchange.Route!.Spec.Host, exchange.Target);
+
+    public static RequestKey Of(string method, string host, string target)
+    {
+        var query = target.IndexOf('?', StringComparison.Ordinal);
+        var path = target.AsSpan(0, query < 0 ? target.Length : query);
+        var hash = Add(Add(FnvOffset, method), host);
+        foreach (var range in path.Split('/'))
+        {
+            hash = Add(Add(hash, "/"), IsId(path[range]) ? "?" : path[range]);
+        }
+
+        return new RequestKey(hash, Add(hash, target));
+    }
+
+    private static bool IsId(ReadOnlySpan<char> segment) => segment.Length >= MinHexIdLength
+        ? !segment.ContainsAnyExcept(HexId)
+        : segment.Length > 0 && !segment.ContainsAnyExceptInRange('0', '9');
+
+    private static ulong Add(ulong hash, ReadOnlySpan<char> text)
+    {
+        foreach (var character in text)
+        {
+            hash = (hash ^ character) * FnvPrime;
+        }
+
+        return hash;
+    }
+}

@@ -1,0 +1,100 @@
+using Microsoft.AspNetCore.Http;
+using Outcome = SwarmOrleans.Contracts.RequestGroup.Types.Outcome;
+
+namespace SwarmOrleans.Proxy;
+
+/// <summary>One attempt at a task. It decides the outcome that releases, canaries and problems go by.</summary>
+internal sealed class TrackedRequest(RecentRequests recent, RequestKey key, Backend backend) : IDisposable
+{
+    // A client with a timeout of one second has spent a part of it on connecting.
+    private static readonly TimeSpan AbandonedAfter = TimeSpan.FromMilliseconds(800);
+    private static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan UnansweredAfter = TimeSpan.FromSeconds(5);
+
+    private readonly TimeSpan _start = recent.Now;
+    private Outcome? _recorded;
+
+    public RequestKey Key => key;
+
+    public Backend Backend => backend;
+
+    /// <summary>That of the task's response; 0 before its head.</summary>
+    public int Status { get; set; }
+
+    public TimeSpan Elapsed => recent.Now - _start;
+
+    /// <summary>How it stands while it has no answer.</summary>
+    public Outcome InFlight => Elapsed >= UnansweredAfter ? Outcome.Unanswered : Outcome.Pending;
+
+    /// <summary>Records the response, once.</summary>
+    public void Answer()
+    {
+        if (_recorded is not null)
+        {
+            return;
+        }
+
+        Record(Status switch
+        {
+            StatusCodes.Status503ServiceUnavailable => Outcome.Unavailable,
+            >= StatusCodes.Status500InternalServerError => Outcome.Failed,
+            >= StatusCodes.Status400BadRequest => Outcome.Refused,
+            _ => Elapsed >= LateAfter ? Outcome.AnsweredLate : Outcome.Answered,
+        });
+    }
+
+    /// <summary>True if the task has failed the request, and its status does not show that.</summary>
+    /// <param name="failure">Null if the client has the whole response.</param>
+    /// <param name="hasUnreadBody">The task may have been waiting for the client.</param>
+    public bool End(Failure? failure, bool hasUnreadBody)
+    {
+        if (failure is null || Status >= StatusCodes.Status400BadRequest)
+        {
+            Answer();
+            return false;
+        }
+
+        if (failure == Failure.ClientLeft)
+        {
+            if (_recorded is not null || hasUnreadBody || Elapsed < AbandonedAfter)
+            {
+                return false;
+            }
+
+            Record(Outcome.Unanswered);
+            return !recent.IsLongPoll(this);
+        }
+
+        // A stream that has lasted was answered, however it ends.
+        var hasLasted = _recorded is not null && Elapsed >= UnansweredAfter;
+        if (hasLasted || failure.IsOnReusedConnection || failure.Status < StatusCodes.Status500InternalServerError)
+        {
+            return false;
+        }
+
+        if (!backend.IsExcused)
+        {
+            Record(failure.IsTimeout || failure == Failure.Silence ? Outcome.Unanswered : Outcome.Failed);
+        }
+        else if (InFlight == Outcome.Unanswered)
+        {
+            Record(Outcome.Unanswered);
+        }
+
+        return !backend.IsExcused;
+    }
+
+    public void Dispose()
+    {
+        if (_recorded is null)
+        {
+            recent.Forget(this);
+        }
+    }
+
+    private void Record(Outcome outcome)
+    {
+        recent.Record(this, outcome, replaced: _recorded);
+        _recorded = outcome;
+    }
+}
