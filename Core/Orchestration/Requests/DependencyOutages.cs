@@ -39,6 +39,9 @@ internal sealed class DependencyOutages
     /// <summary>When the last of the others became ready.</summary>
     public DateTimeOffset ReadyAt { get; private set; }
 
+    private static DateTimeOffset ServesSince(SwarmTask task) =>
+        task.ReturnedAt?.ToDateTimeOffset() > task.StateTime() ? task.ReturnedAt.ToDateTimeOffset() : task.StateTime();
+
     private void Assess(ServiceInput input, bool isDeclared, DateTimeOffset neededSince)
     {
         var service = input.Service!;
@@ -58,7 +61,7 @@ internal sealed class DependencyOutages
         var serving = input.Tasks.Where(task => task.IsWanted() && task.IsServing() && IsReachable(task)).ToList();
         if (serving.Count > 0)
         {
-            ReadyAt = new[] { ReadyAt, serving.Min(task => task.StateTime()) }.Max();
+            ReadyAt = new[] { ReadyAt, serving.Min(ServesSince) }.Max();
             return;
         }
 

@@ -19,6 +19,9 @@ internal sealed class RolloutRequestJudge
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan QuietAfter = TimeSpan.FromSeconds(30);
 
+    // The managers need this long to find that the node of a dependency is down.
+    private static readonly TimeSpan OutageDetection = TimeSpan.FromSeconds(45);
+
     private readonly ServiceInput _input;
     private readonly Workspace _work;
     private readonly RequestVerdict _verdict;
@@ -58,13 +61,7 @@ internal sealed class RolloutRequestJudge
             return fails || _requests.Latest.Answers == 0 ? _verdict : With(State.Passed);
         }
 
-        if (!fails)
-        {
-            return Conclude(UntestedReason());
-        }
-
-        var wasFailing = _requests.WasAlreadyFailing && !_verdict.FailsAlone;
-        return wasFailing ? Conclude("the version before it was already failing") : OfErrors();
+        return fails ? OfErrors() : Conclude(UntestedReason());
     }
 
     private RequestVerdict OfErrors()
@@ -79,6 +76,12 @@ internal sealed class RolloutRequestJudge
         if (outages.Down is { } down && !failing.FailsAlone)
         {
             return outages.IsStopped || isOverdue ? Conclude($"{down} is down", overdueSince) : Keep(failing);
+        }
+
+        if (!failing.FailsAlone && IsSharedWithOld(outages))
+        {
+            var isUnexplained = isOverdue || now >= since + OutageDetection;
+            return isUnexplained ? Conclude("the version before it was failing too", since) : Keep(failing);
         }
 
         var errorAt = (now - _requests.Latest.SinceError) ?? since;
@@ -98,8 +101,16 @@ internal sealed class RolloutRequestJudge
         var hasLasted = errorAt >= warmAt || (isQuiet && now >= warmAt);
         var startsSlowly = failing.MayBeStarting
             || _tasks.Exists(task => SlowStarts.HasData(task) || _work.Peers.AreRestarting(task));
-        var hasFailed = isOverdue || (hasLasted && !startsSlowly);
+        var hasFailed = (isOverdue && now >= outages.ReadyAt + WarmUp) || (hasLasted && !startsSlowly);
         return hasFailed ? new RequestVerdict(failing) { State = State.Failed } : Keep(failing);
+    }
+
+    // Errors of the version before excuse nothing once the outage that has caused them is over.
+    private bool IsSharedWithOld(DependencyOutages outages)
+    {
+        var wasOutage = !(outages.ReadyAt < _input.Now - _requests.SinceOldAnswer);
+        var isOver = wasOutage && outages.ReadyAt + WarmUp > _input.Now - _requests.Old.SinceError;
+        return _requests.OldFailsToo && !isOver;
     }
 
     private RequestVerdict Failing()
@@ -109,8 +120,7 @@ internal sealed class RolloutRequestJudge
         failing.FailingSince ??= _work.Timestamp;
         failing.AnsweredPaths.AddRange(failing.AnsweredPaths.Count == 0 ? _requests.PathsToStore : []);
         var hasEnough = latest.Requests >= VersionComparison.MinRequests;
-        var oldAnswerAt = _input.Now - _requests.SinceOldAnswer;
-        failing.FailsAlone |= hasEnough && oldAnswerAt > failing.FailingSince.ToDateTimeOffset();
+        failing.FailsAlone |= _requests.NewTasksFailAlone;
         if (hasEnough || !IsUnrefuted)
         {
             var what = 2 * latest.CountOf(Outcome.Unanswered) > latest.Errors ? "stayed unanswered" : "failed";
@@ -131,7 +141,7 @@ internal sealed class RolloutRequestJudge
         var mayLearnMore = _requests.AwaitsFirstAnswer || (!_isComplete && untestedReason.Length > 0);
         if (!IsDue || mayLearnMore)
         {
-            // Errors that have outlasted their deadline do not get another.
+            // Errors that have outlasted their wait do not get another.
             var watching = With(State.Watching);
             watching.IsDue = _verdict.IsDue;
             watching.FailingSince = failingSince?.ToTimestamp();

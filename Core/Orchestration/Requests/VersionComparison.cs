@@ -30,9 +30,8 @@ internal sealed class VersionComparison
         New = ended.Where(group => newVersions.Contains(group.SpecVersion));
         _oldPaths = Old.ByPath();
         _answered = [.. _oldPaths.Where(path => WasAnswered(path.Value)).Select(path => path.Key)];
-        var settled = verdict.AnsweredPaths.Where(path => verdict.FailsAlone || !_oldPaths.ContainsKey(path)).ToList();
-        _answered.UnionWith(settled);
-        _usualWaits = _oldPaths.Where(path => UsuallyWaits(path.Value) && !settled.Contains(path.Key))
+        _answered.UnionWith(verdict.AnsweredPaths);
+        _usualWaits = _oldPaths.Where(path => UsuallyWaits(path.Value) && !verdict.AnsweredPaths.Contains(path.Key))
             .ToDictionary(path => path.Key, path => path.Value.Groups.Max(group => group.WaitMilliseconds));
         Judged = New.Where(IsJudged);
         Latest = Judged.Latest(MinRequests);
@@ -57,11 +56,17 @@ internal sealed class VersionComparison
         .OrderByDescending(path => (_oldPaths.GetValueOrDefault(path)?.Answers, path))
         .Take(MaxStoredPaths);
 
-    /// <summary>The version before has ended in errors, also on paths that once worked.</summary>
-    public bool WasAlreadyFailing
+    /// <summary>The version before has ended in errors: on the same paths, or on several that once worked.</summary>
+    public bool OldFailsToo
     {
         get
         {
+            var same = OldOfFailingPaths.ToList();
+            if (same.Count > 0 && same.TrueForAll(path => RequestTally.IsError(path.Groups[0])))
+            {
+                return true;
+            }
+
             var working = Old.Where(group => group.WasEverAnswered && group.Outcome != Outcome.Refused);
             var errors = working.Groups.TakeWhile(RequestTally.IsError).Where(g => g.Outcome != Outcome.Unanswered);
             var last = new RequestTally(errors);
@@ -70,8 +75,16 @@ internal sealed class VersionComparison
     }
 
     /// <summary>Since the version before last answered a path that the new tasks fail; null if unknown.</summary>
-    public TimeSpan? SinceOldAnswer => Latest.Groups.Where(RequestTally.IsError)
-        .Min(group => _oldPaths.GetValueOrDefault(group.Path)?.SinceAnswer);
+    public TimeSpan? SinceOldAnswer => OldOfFailingPaths.Min(path => path.SinceAnswer);
+
+    /// <summary>The version before has answered after the new tasks had begun to fail.</summary>
+    public bool NewTasksFailAlone => Latest.Errors >= MinBaselineRequests
+        && (SinceOldAnswer + Overlap)?.TotalMilliseconds < Latest.Groups.Last(RequestTally.IsError).AgeMilliseconds;
+
+    private IEnumerable<RequestTally> OldOfFailingPaths => Latest.Groups.Where(RequestTally.IsError)
+        .Select(group => _oldPaths.GetValueOrDefault(group.Path))
+        .OfType<RequestTally>()
+        .Distinct();
 
     /// <summary>Whether that share of the latest requests fails, and not because of one URL.</summary>
     public bool NewTasksFail(double share) => Fails(Latest, share) && !IsOneBadUrl();

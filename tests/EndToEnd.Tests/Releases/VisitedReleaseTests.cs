@@ -18,7 +18,7 @@ public sealed class VisitedReleaseTests : LabTest
     private const string Override = """
         services:
           web:
-            deploy: {labels: {swarmorleans.update-progress-deadline: 90s}}
+            deploy: {labels: {swarmorleans.update-progress-deadline: 150s}}
         """;
 
     private static readonly string Example = Path.Combine(BuiltPrograms.Repository, "examples", "counter");
@@ -53,7 +53,7 @@ public sealed class VisitedReleaseTests : LabTest
         var outage = await ReleaseAsync("", 0, () => Client.ShellAsync("cd counter; swarmctl compose stop db"));
         Assert.Contains("is untested: counter_db is down", outage, StringComparison.Ordinal);
 
-        await Client.WriteAsync("counter/compose.override.yaml", Override.Replace("90s", $"90s, {Label}: 'false'"));
+        await Client.WriteAsync("counter/compose.override.yaml", Override.Replace("0s", $"0s, {Label}: 'false'"));
         await ReleaseAsync(Fail);
         await Client.UntilPrintsAsync("swarmctl status || true", "requests have failed");
         await Client.WriteAsync("counter/compose.override.yaml", Override);

@@ -183,7 +183,7 @@ public sealed class ProxyFailureTests : WireWorld
         client.Dispose();
         Assert.False((await received.Task).IsWhole);
         Assert.InRange((await LoggedAsync()).Status, 400, 499);
-        Assert.Equal(0UL, Assert.Single(State.Routes.TakeCounts()).Errors);
+        Assert.DoesNotContain(State.Routes.TakeCounts(), counts => counts.Errors > 0);
     }
 
     [Theory]

@@ -173,7 +173,7 @@ public sealed class RequestVerdictTests
         var release = await _world.EndAsync(started);
 
         Assert.Equal(Outcome.Succeeded, release.Outcome);
-        Assert.Equal("the version before it was already failing", release.Services[0].UntestedReason);
+        Assert.Equal("the version before it was failing too", release.Services[0].UntestedReason);
         Assert.Contains("requests have failed", release.Services[0].Warning);
     }
 
@@ -219,6 +219,30 @@ public sealed class RequestVerdictTests
         await _world.PassAsync(30);
         await _world.UpdateAsync("db", spec => spec.Replicated.Replicas = 0);
         Assert.Equal(Outcome.RolledBack, (await _world.EndAsync(started)).Outcome);
+    }
+
+    [Theory]
+    [InlineData(500, true, Outcome.RolledBack)]
+    [InlineData(200, true, Outcome.Succeeded)]
+    [InlineData(200, false, Outcome.Succeeded)]
+    public async Task OutageOfBothVersions_ExcusesOnlyWhileItLasts(int status, bool isInSwarm, Outcome expected)
+    {
+        await _world.DeployAsync(Routed("good:1", 2), Spec("db", "good"));
+        var started = await _world.StartAsync(Routed("good:2", 2), Spec("db", "good"));
+        await _world.PassAsync(1);
+        _visitors.Answer = _ => 500;
+        if (isInSwarm)
+        {
+            // The managers notice it late, as they do a dead machine.
+            await _world.PassAsync(35);
+            await _world.UpdateAsync("db", spec => spec.Task.Container.Image = "deaf");
+            await _world.PassAsync(60);
+            await _world.UpdateAsync("db", spec => spec.Task.Container.Image = "good:2");
+            await _world.PassAsync(10);
+            _visitors.Answer = visit => visit.IsNew ? status : 200;
+        }
+
+        Assert.Equal(expected, (await _world.EndAsync(started)).Outcome);
     }
 
     [Fact]
