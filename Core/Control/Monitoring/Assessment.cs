@@ -17,6 +17,9 @@ public sealed class Assessment
     /// <summary>For a service: the replicas that should be.</summary>
     public int Desired { get; internal set; }
 
+    /// <summary>For a service: the result also depends on the nodes that have none of its tasks.</summary>
+    internal bool DependsOnOtherNodes { get; set; }
+
     internal void Add(Symptom symptom) => _symptoms.Add(symptom);
 
     internal void Recheck(DateTimeOffset at)

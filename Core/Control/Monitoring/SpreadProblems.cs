@@ -8,8 +8,8 @@ namespace SwarmOrleans.Control.Monitoring;
 /// <summary>The problem of a service whose replicas share one node, although another could take one. Pure.</summary>
 internal static class SpreadProblems
 {
-    // A change of a node that has none of its tasks does not mark a service.
-    private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(15);
+    // Room that other services take or free does not mark a service.
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromMinutes(1);
 
     public static void Add(Assessment assessment, StoreView view, ServiceAssessment assessed, DateTimeOffset now)
     {
@@ -26,7 +26,12 @@ internal static class SpreadProblems
             return;
         }
 
-        assessment.Recheck(now + RecheckInterval);
+        assessment.DependsOnOtherNodes = true;
+        if (service.Spec.Task.Resources?.Reservations?.CalculateSize() > 0 && view.Count<Node>() > 1)
+        {
+            assessment.Recheck(now + RecheckInterval);
+        }
+
         var input = new BalanceInput
         {
             Service = service,
@@ -36,7 +41,13 @@ internal static class SpreadProblems
             TasksOnNode = view.Tasks.OfNode,
             Now = now,
         };
-        if (Rebalancer.Plan(input, max: 1).Moves is not [var move])
+        var plan = Rebalancer.Plan(input, max: 1);
+        if (plan.RetryAt is { } retryAt)
+        {
+            assessment.Recheck(retryAt);
+        }
+
+        if (plan.Moves is not [var move])
         {
             return;
         }

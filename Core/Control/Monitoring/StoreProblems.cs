@@ -13,10 +13,12 @@ public sealed class StoreProblems(ProblemList list)
 {
     private readonly HashSet<Subject> _dirty = [];
     private readonly HashSet<Subject> _troubled = [];
+    private readonly HashSet<Subject> _dependingOnNodes = [];
     private readonly Dictionary<Subject, DateTimeOffset> _rechecks = [];
     private readonly Dictionary<string, FailureLog> _failures = [];
     private readonly Dictionary<string, (int Ready, int Desired)> _replicas = [];
     private bool _hasNewNames;
+    private bool _hasOtherNodes;
 
     /// <summary>The ready replicas of all services.</summary>
     public long Ready { get; private set; }
@@ -84,6 +86,12 @@ public sealed class StoreProblems(ProblemList list)
             _dirty.UnionWith(_troubled.Where(subject => subject.Type == Type.Node));
         }
 
+        if (_hasOtherNodes)
+        {
+            _hasOtherNodes = false;
+            _dirty.UnionWith(_dependingOnNodes);
+        }
+
         foreach (var (subject, at) in _rechecks)
         {
             if (at <= now)
@@ -127,6 +135,12 @@ public sealed class StoreProblems(ProblemList list)
         if (wasTroubled || assessment.Symptoms.Count > 0)
         {
             list.Set($"{subject.Type}/{subject.Id}", assessment.Symptoms);
+        }
+
+        _dependingOnNodes.Remove(subject);
+        if (assessment.DependsOnOtherNodes)
+        {
+            _dependingOnNodes.Add(subject);
         }
 
         if (assessment.RecheckAt is { } at)
@@ -183,6 +197,7 @@ public sealed class StoreProblems(ProblemList list)
         }
 
         _dirty.Add(new Subject(Type.Node, id));
+        _hasOtherNodes |= TaskFacts.IsOpen(before) != TaskFacts.IsOpen(after) || !Equals(before?.Spec, after?.Spec);
         var affectsTasks = TaskFacts.IsInvalid(before) != TaskFacts.IsInvalid(after)
             || TaskFacts.IsDown(before) != TaskFacts.IsDown(after)
             || before?.Description?.Hostname != after?.Description?.Hostname

@@ -67,6 +67,10 @@ internal static class OverlapStep
     private static bool IsViable(Workspace work, SwarmTask task) =>
         task.IsWanted() && !task.HasEnded() && (task.NodeId.Length == 0 || !TaskFacts.IsInvalid(work.NodeOf(task)));
 
+    // An outdated task does not make way for a version that fails its requests in another slot (REL-14).
+    private static bool FailsElsewhere(Workspace work, SwarmTask next) => UpdateWatch.IsHeldByRequests(work)
+        && work.Tasks.Any(task => task.Id != next.Id && task.IsWanted() && task.IsServing() && !work.IsDirty(task));
+
     private static void Resolve(Workspace work, SwarmTask[] wanted)
     {
         if (Best(work, wanted) is not { } best)
@@ -74,7 +78,7 @@ internal static class OverlapStep
             return;
         }
 
-        var isRunning = best.IsServing();
+        var isRunning = best.IsServing() && !(Array.Exists(wanted, work.IsDirty) && FailsElsewhere(work, best));
         foreach (var other in wanted)
         {
             if (other.Id != best.Id && (isRunning || IsStaying(work, other)))

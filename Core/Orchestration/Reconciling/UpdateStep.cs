@@ -89,7 +89,7 @@ internal sealed class UpdateStep
             return;
         }
 
-        if (RequestVerdicts.FailsRequests(_work.Service) && UpdateWatch.ActsOnFailures(_config))
+        if (UpdateWatch.IsHeldByRequests(_work))
         {
             if (RequestVerdicts.HasFailed(_work.Service))
             {
@@ -316,6 +316,11 @@ internal sealed class UpdateStep
         }
 
         var hasFailed = _slots.All.Count(s => s.Failed) / (float)_run.Total > _config.MaxFailureRatio;
+        if (_config.Order == Order.StartFirst && !hasFailed && !SpreadRepair.TryRequest(_work, last))
+        {
+            return;
+        }
+
         _slots.RemoveWhere(s => !behind.Contains(KeyOf(s)));
         _run.Done = true;
         UpdateStates.Complete(_work, hasFailed);

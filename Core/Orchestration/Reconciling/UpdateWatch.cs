@@ -59,9 +59,10 @@ internal static class UpdateWatch
         }
     }
 
-    /// <summary>False if the update goes on even if all of its tasks fail.</summary>
-    public static bool ActsOnFailures(UpdateConfig config) =>
-        config is { FailureAction: not UpdateConfig.Types.FailureAction.Continue, MaxFailureRatio: < 1 };
+    /// <summary>The new tasks fail their requests, and the update is not one that goes on whatever fails.</summary>
+    public static bool IsHeldByRequests(Workspace work) => RequestVerdicts.FailsRequests(work.Service)
+        && RolloutRules.ConfigOf(work.Service) is
+        { FailureAction: not UpdateConfig.Types.FailureAction.Continue, MaxFailureRatio: < 1 };
 
     /// <summary>The slot that was one failure too many; null while there are not too many.</summary>
     public static Slot? FailureToActOn(UpdateRun run, ProgressIndex<SlotKey, Slot> slots, UpdateConfig config)

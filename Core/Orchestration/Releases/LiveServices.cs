@@ -16,6 +16,7 @@ public static class LiveServices
         var isUndecided = release.Outcome == Release.Types.Outcome.Running
             && entry is { Change: Change.Created or Change.Updated, Outcome: Release.Types.Outcome.Running, Reason: "" }
             && state is not (State.Paused or State.RollbackPaused)
+            && !RequestVerdicts.FailsRequests(service)
             && (!isGoingBack || release.RollbackTo > 0);
         var serves = progress is { IsJob: false, HasConverged: true, Done: > 0, Assessment.OldServingTasks: 0 }
             && progress.Current.All(slot => slot is { Phase: SlotPhase.Ready, Obstacle: SlotObstacle.None });

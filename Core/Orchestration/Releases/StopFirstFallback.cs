@@ -16,9 +16,7 @@ internal static class StopFirstFallback
 
     public static bool Applies(Workspace work, Slot slot, SlotKey key)
     {
-        var spec = work.Service.Spec.Task;
-        var needsRoom = spec.Resources?.Reservations?.CalculateSize() > 0 || spec.Placement?.MaxReplicas > 0;
-        if (!needsRoom || slot.StartedAt is null || OverlapStep.NextWithoutNode(work, key) is not { } next)
+        if (!NeedsRoom(work) || slot.StartedAt is null || OverlapStep.NextWithoutNode(work, key) is not { } next)
         {
             return false;
         }
@@ -41,7 +39,14 @@ internal static class StopFirstFallback
         return false;
     }
 
-    private static bool IsStopping(Workspace work, SwarmTask task) =>
+    /// <summary>An old task can keep its successor off its node.</summary>
+    public static bool NeedsRoom(Workspace work)
+    {
+        var spec = work.Service.Spec.Task;
+        return spec.Resources?.Reservations?.CalculateSize() > 0 || spec.Placement?.MaxReplicas > 0;
+    }
+
+    public static bool IsStopping(Workspace work, SwarmTask task) =>
         !task.IsWanted() && !task.IsSpent() && !TaskFacts.HasLostItsTasks(work.NodeOf(task));
 
     private static bool FitsInPlaceOf(Workspace work, SwarmTask old)

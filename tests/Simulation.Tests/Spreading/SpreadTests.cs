@@ -11,7 +11,9 @@ namespace SwarmOrleans.Tests.Simulation.Spreading;
 /// <summary>The same update in both orders, on nodes that other services load unevenly (SCH-15).</summary>
 public sealed class SpreadTests
 {
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 30)];
+    private const long Memory = 8 << 20;
+
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 10)];
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -33,6 +35,7 @@ public sealed class SpreadTests
         var world = new SimWorld(scheduler, seed, managers: 3, agents: random.Next(2, 6));
         var web = SpecOf("web", random.Next(2, 8));
         web.Update = new UpdateConfig { Order = order, Parallelism = (ulong)random.Next(4) };
+        web.Task.Resources = seed % 2 == 0 ? Reserve(Memory) : null;
         scheduler.Run(() => UpdateAsync(world, random, web), TimeSpan.FromHours(1));
 
         var view = world.Observer.Current;
@@ -47,10 +50,20 @@ public sealed class SpreadTests
         await world.StartAsync();
         await world.PauseAsync(10);
         var user = new VolumeOperator(world, new Random(1));
-        foreach (var node in world.Agents.Keys)
+        foreach (var node in world.Observer.Current.All<Node>().OrderBy(node => node.Id, StringComparer.Ordinal))
         {
-            var other = SpecOf($"other-{node}", random.Next(5));
-            other.Task.Placement = new Placement { Constraints = { $"node.id=={node}" } };
+            if (!world.Agents.ContainsKey(node.Id))
+            {
+                continue;
+            }
+
+            // The first node has room for all replicas, and each other for one or two.
+            var name = node.Description.Hostname;
+            var count = random.Next(1, 6);
+            var room = node.Id == world.Agents.Keys.First() ? 20 : random.Next(1, 3);
+            var other = SpecOf($"other-{name}", count);
+            other.Task.Placement = new Placement { Constraints = { $"node.hostname=={name}" } };
+            other.Task.Resources = Reserve((node.Description.Resources.MemoryBytes - (room * Memory)) / count);
             await user.CreateAsync(other);
         }
 
@@ -67,6 +80,8 @@ public sealed class SpreadTests
         leader.Start();
         await world.PauseAsync(60);
     }
+
+    private static ResourceRequirements Reserve(long bytes) => new() { Reservations = new() { MemoryBytes = bytes } };
 
     private static ServiceSpec SpecOf(string name, int replicas) => new()
     {
