@@ -11,10 +11,14 @@ internal static class ServiceAdmission
     [
         OrderRule.Apply,
 
+        // It finds the revision by its version, which RecreatedFileRule may change.
+        FailedRevisionRule.Apply,
+
         // These complete the change.
         ExplicitStartRules.Apply,
         WorkingTaskRules.Protect,
         PauseRule.Apply,
+        RecreatedFileRule.Apply,
         ReplacedNodeRules.MovePins,
         ReplacedNodeRules.MoveClaims,
         EarlierRouteRule.Apply,
@@ -40,7 +44,6 @@ internal static class ServiceAdmission
         WorkingTaskRules.RequireRestartable,
         WorkingTaskRules.WarnOfWait,
         RolledBackScaleRule.Apply,
-        FailedRevisionRule.Apply,
         DatabaseRules.RequireKeptData,
         DatabaseRules.RequireOneServerPerShare,
         DataRules.WarnOfInterruptions,

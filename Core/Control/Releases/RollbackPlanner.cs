@@ -82,13 +82,24 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
         try
         {
             ServiceChange.Check(view.FindByName<Service>(NameOf(oneShot))?.Spec ?? oneShot, oneShot);
-            ServiceReferences.Require(new StoreTransaction(), view, oneShot);
+            ServiceReferences.Require(new StoreTransaction(), view, Relinked(oneShot));
             return null;
         }
         catch (UseCaseException e)
         {
             return $"its earlier spec cannot be restored: {e.Message}";
         }
+    }
+
+    private ServiceSpec Relinked(ServiceSpec released)
+    {
+        var spec = released.Clone();
+        foreach (var file in RecreatedFiles.Relink(view, spec))
+        {
+            RecreatedFiles.RequireGrant(view, view.FindByName<Service>(NameOf(spec)), file);
+        }
+
+        return spec;
     }
 
     private bool IsLeftAlone(ServiceDependency dependency) =>
@@ -179,7 +190,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
 
     private ServiceSpec SpecFor(ReleasedSpec released, Service? stored)
     {
-        var spec = released.Spec.Clone();
+        var spec = Relinked(released.Spec);
         foreach (var dependency in released.Spec.DependsOn.Where(IsLeftAlone))
         {
             var migration = view.FindByName<Service>(dependency.Service);
