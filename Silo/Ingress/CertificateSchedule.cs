@@ -102,6 +102,13 @@ internal static class CertificateSchedule
     {
         var next = new HostCertificate(row) { RenewalCheckAt = (now + Min(Max(retryAfter ?? (Day / 4), TimeSpan.FromMinutes(1)), Day)).ToTimestamp() };
         next.RenewalWindowEnd = window?.End.ToTimestamp() ?? row.RenewalWindowEnd;
+        if (window is not null && window.End != Of(row.RenewalWindowEnd))
+        {
+            // A first window may well end before the time that was planned without it.
+            var wasAdvanced = window.End <= now || window.End < Of(row.RenewalWindowEnd);
+            next.IsRenewalUrgent = wasAdvanced && (row.IsRenewalUrgent || window.End < Of(row.RenewAt));
+        }
+
         if (window is not null && window.End < Of(row.NotAfter) && (Of(row.RenewAt) < window.Start || Of(row.RenewAt) > window.End))
         {
             next.RenewAt = (window.Start + ((window.End - window.Start) * fraction)).ToTimestamp();

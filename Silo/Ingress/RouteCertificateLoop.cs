@@ -28,7 +28,7 @@ internal sealed class RouteCertificateLoop(ISwarmStore store, IProxyStatuses pro
 
     private static IEnumerable<HostCertificate> Wanted(StoreView view, DateTimeOffset now) =>
         from host in RouteQueries.TlsHosts(view)
-        let source = RouteQueries.CertificateOf(view, host).Source
+        let source = RouteQueries.ConfiguredCertificateOf(view, host).Source
         where source is Source.Acme or Source.LocalCa
         select RowOf(view, host, source, now);
 
@@ -108,6 +108,12 @@ internal sealed class RouteCertificateLoop(ISwarmStore store, IProxyStatuses pro
         }
 
         var now = time.GetUtcNow();
+        if (ReplacedCertificates.Trim(view, now) is { } trimmed)
+        {
+            await store.CommitAllAsync([new StoreTransaction().UnderTerm(term).Update(trimmed)], cancellationToken);
+            return MinInterval;
+        }
+
         var wanted = Wanted(view, now).ToList();
         if (view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: true })
         {
@@ -133,7 +139,9 @@ internal sealed class RouteCertificateLoop(ISwarmStore store, IProxyStatuses pro
         }
 
         await store.CommitAllAsync(writes, cancellationToken);
-        var next = wanted.Select(r => CertificateSchedule.DueAt(r, config, now) - now).Append(MaxInterval).Min();
+        var expiries = ReplacedCertificates.In(config).Select(kept => kept.NotAfter.ToDateTimeOffset());
+        var times = wanted.Select(r => CertificateSchedule.DueAt(r, config, now)).Concat(expiries);
+        var next = times.Select(at => at - now).Append(MaxInterval).Min();
         return next > MinInterval ? next : MinInterval;
     }
 }

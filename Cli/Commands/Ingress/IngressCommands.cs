@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using Client = SwarmOrleans.Contracts.IngressControl.IngressControlClient;
@@ -29,8 +30,8 @@ internal static class IngressCommands
             var request = flags.RequestFor(result, info, globals.OpenInput);
             var needed = await CapabilitiesForAsync(client, previous, request, cancellationToken);
             await CapabilityCheck.RequireAsync(globals.Client(result), needed, cancellationToken);
-            info = await client.UpdateIngressAsync(request, cancellationToken: cancellationToken);
-            foreach (var line in AcmeReport.LinesOf(previous, request, info))
+            info = await UpdateAsync(globals, client, info, request, cancellationToken);
+            foreach (var line in AcmeReport.LinesOf(previous, request, info).Concat(CertificateReport.LinesOf(info)))
             {
                 await globals.Error.WriteLineAsync(line);
             }
@@ -54,6 +55,25 @@ internal static class IngressCommands
             globals.WriteResult(result, info, text);
         });
         return command;
+    }
+
+    private static async Task<IngressInfo> UpdateAsync(
+        GlobalOptions globals,
+        Client client,
+        IngressInfo stored,
+        UpdateIngressRequest request,
+        CancellationToken cancellationToken)
+    {
+        if (!CertificateReport.DropsAny(stored, request))
+        {
+            return await client.UpdateIngressAsync(request, cancellationToken: cancellationToken);
+        }
+
+        var before = await client.ListRoutesAsync(new ListRoutesRequest(), cancellationToken: cancellationToken);
+        var updated = await client.UpdateIngressAsync(request, cancellationToken: cancellationToken);
+        var after = await client.ListRoutesAsync(new ListRoutesRequest(), cancellationToken: cancellationToken);
+        StackReport.Warn(globals, CertificateReport.WarningsOf(before, after));
+        return updated;
     }
 
     private static Command Disable(GlobalOptions globals)
@@ -96,6 +116,11 @@ internal static class IngressCommands
                 .Add("ACME EAB key id", spec.Acme?.EabKeyId)
                 .Add("Certificates", string.Join(", ", spec.CertificateSecrets))
                 .Add("Access log", spec.DisableAccessLog ? "false" : "true");
+            foreach (var kept in info.ReplacedCertificates)
+            {
+                summary.Add("Replaced", CertificateReport.Describe(kept));
+            }
+
             foreach (var former in info.FormerCertificates)
             {
                 summary.Add("Former CA", AcmeReport.Describe(former));

@@ -12,6 +12,7 @@ internal sealed class IngressFlags
     private const uint ConsolePort = 8443;
 
     private readonly List<(Option Option, Action<ParseResult, IngressSpec> Apply)> _flags = [];
+    private readonly CertificateFlags _certificates = new();
 
     private readonly Option<string> _hmacKeyFile = new(HmacKeyFile.Flag)
     {
@@ -43,7 +44,6 @@ internal sealed class IngressFlags
             "--acme-eab-key-id",
             "key id of the external account binding that the CA requires; none removes it",
             SetKeyId);
-        List("--certificate", "secret with a PEM certificate chain and its key", s => s.CertificateSecrets);
         Add<string>(
             "--console",
             $"HOST[:PORT] at which the managers serve the web console, port {ConsolePort} by default; none stops that",
@@ -65,6 +65,7 @@ internal sealed class IngressFlags
             "address or CIDR range of an HTTP proxy whose X-Forwarded-For is believed, never of one that passes TCP on",
             s => s.TrustedProxies);
         _flags.ForEach(f => command.Add(f.Option));
+        _certificates.AddTo(command);
         command.Add(_hmacKeyFile);
         command.Add(_reissue);
         command.Add(_rotateLocalCa);
@@ -81,6 +82,7 @@ internal sealed class IngressFlags
             RotateLocalCa = result.GetValue(_rotateLocalCa),
         };
         Apply(result, request.Spec);
+        _certificates.Apply(result, stored, request);
         if (result.GetValue(_hmacKeyFile) is { } file)
         {
             request.EabHmacKey = HmacKeyFile.Read(file, openInput);

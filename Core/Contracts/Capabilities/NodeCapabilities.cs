@@ -225,6 +225,10 @@ public static class NodeCapabilities
     /// <summary>Managers keep copies of registries' images, and the agent uses them when a pull fails.</summary>
     public static NodeCapability RegistryCopies { get; } = new("registry-copies", "--store-images");
 
+    /// <summary>Managers keep a replaced certificate for the hosts that have no other.</summary>
+    public static NodeCapability ReplacedCertificates { get; } =
+        new("replaced-certificates", "keeping replaced certificates");
+
     /// <summary>Managers switch all traffic to WireGuard, and the agent follows. It also names their stream.</summary>
     public static NodeCapability EncryptTraffic { get; } = new("encrypt-traffic", "--encrypt-traffic");
 
@@ -277,6 +281,7 @@ public static class NodeCapabilities
         EncryptNetworks,
         EncryptTraffic,
         AcmeOptions,
+        ReplacedCertificates,
         new("secret-env", "secrets as environment variables") { IsUsedByTask = task => task.Container?.SecretEnv.Count > 0 },
         Migration,
         new("port-host-ip", "ports with a host address") { IsUsedByPort = port => port.HostIp.Length > 0 },

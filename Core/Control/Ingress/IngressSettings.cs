@@ -60,6 +60,7 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
 
             next.SecretCertificates.Clear();
             next.SecretCertificates.AddRange(spec.CertificateSecrets.Select(name => CertificateIn(view, name)).DistinctBy(c => c.SecretId));
+            ReplacedCertificates.Carry(view, next, request.WithdrawnCertificates, time.GetUtcNow());
             ApplyEdgeOptions(view, next, request.RotateLocalCa);
             var transaction = next.SecretCertificates.Aggregate(new StoreTransaction(), (t, c) => t.RequireExists<Secret>(c.SecretId));
             return view.IngressConfig is null ? transaction.Create(next) : transaction.Update(next);
@@ -148,6 +149,7 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
             SpecVersion = config.SpecVersion,
             LocalCaCertificate = config.LocalCaCertificate,
             Console = ConsoleSettings.StatusOf(view),
+            ReplacedCertificates = { ReplacedCertificates.In(config) },
             FormerCertificates = { KeptCertificates.Summarize(view, config, time.GetUtcNow()) },
         };
 
@@ -160,7 +162,7 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
     private SecretCertificate CertificateIn(StoreView view, string name)
     {
         var secret = view.FindByName<Secret>(name) ?? throw UseCaseException.NotFound("secret", name);
-        if (view.IngressConfig?.SecretCertificates.FirstOrDefault(c => c.SecretId == secret.Id) is { } known)
+        if (ReplacedCertificates.ListedIn(view.IngressConfig).FirstOrDefault(c => c.SecretId == secret.Id) is { } known)
         {
             return known;
         }

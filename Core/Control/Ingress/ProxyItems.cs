@@ -69,7 +69,11 @@ public static class ProxyItems
             HostCertificate { IsForConsole: true } => null,
             HostCertificate { Chain.Length: > 0 } issued => Shared.GetValue(issued, _ => Certificate(issued.Id, [issued.Id], $"{issued.Chain}\n{issued.Key}", 0)),
             Secret secret when view.IngressConfig?.SecretCertificates.FirstOrDefault(c => c.SecretId == secret.Id) is { } own =>
-                Certificate(secret.Id, own.Names, ServerCertificate.Normalize(secret.Spec.Data.Span), own.NotAfter.Seconds),
+                Certificate(
+                    secret.Id,
+                    own.KeptFor.Count > 0 ? own.KeptFor : own.Names,
+                    ServerCertificate.Normalize(secret.Spec.Data.Span),
+                    own.NotAfter.Seconds),
             _ => null,
         };
     }

@@ -35,12 +35,29 @@ public static class RouteQueries
     /// <summary>Where the host's certificate comes from, and its state.</summary>
     public static RouteCertificate CertificateOf(StoreView view, string host)
     {
+        var certificate = ConfiguredCertificateOf(view, host);
+        var keptUntil = ReplacedCertificates.In(view.IngressConfig).Where(c => c.Covers(host)).Max(c => c.NotAfter);
+        var isOutlasted = certificate.Source == Source.Secret && certificate.NotAfter.CompareTo(keptUntil) >= 0;
+        if (keptUntil is null || isOutlasted || host == view.IngressConfig!.Spec.Console?.Host)
+        {
+            return certificate;
+        }
+
+        // The failed order of its successor stays visible.
+        var error = certificate.Source == Source.Acme ? certificate.LastError : "";
+        return new RouteCertificate(certificate) { Source = Source.Secret, NotAfter = keptUntil, LastError = error };
+    }
+
+    /// <summary>The same without replaced certificates: the one that the settings ask for.</summary>
+    public static RouteCertificate ConfiguredCertificateOf(StoreView view, string host)
+    {
         ArgumentNullException.ThrowIfNull(view);
         var config = view.IngressConfig;
 
         // Proxy nodes have the keys of all secrets.
         var isConsole = host == config?.Spec.Console?.Host;
-        if (!isConsole && config?.SecretCertificates.Where(c => c.Covers(host)).Max(c => c.NotAfter) is { } notAfter)
+        var listed = ReplacedCertificates.ListedIn(config).Where(c => c.Covers(host));
+        if (!isConsole && listed.Max(c => c.NotAfter) is { } notAfter)
         {
             return new RouteCertificate { Source = Source.Secret, NotAfter = notAfter };
         }
@@ -50,14 +67,14 @@ public static class RouteQueries
             // http-01 cannot prove a wildcard.
             return new RouteCertificate
             {
-                LastError = $"a wildcard needs a certificate for {host}: run swarmctl ingress enable --certificate",
+                LastError = $"a wildcard needs a certificate for {host}: run swarmctl ingress enable --certificate-add",
             };
         }
 
         var row = view.Find<HostCertificate>(host) is { } found && found.IsForConsole == isConsole ? found : null;
         var source = RouteSyntax.IsLocal(host) ? Source.LocalCa : config?.Spec.Acme is null ? Source.None : Source.Acme;
         return source == Source.None
-            ? new RouteCertificate { NotAfter = row?.NotAfter, LastError = "no certificate source: run swarmctl ingress enable with --acme-email or --certificate" }
+            ? new RouteCertificate { NotAfter = row?.NotAfter, LastError = "no certificate source: run swarmctl ingress enable with --acme-email or --certificate-add" }
             : new RouteCertificate { Source = source, NotAfter = row?.NotAfter, LastError = row?.LastError ?? "", RetryAt = row?.RetryAt };
     }
 

@@ -133,7 +133,7 @@ public static class RouteProblems
     private static Remedy RemedyOf(RouteCertificate certificate, string host, bool isConsole)
     {
         const string Own = "store a new certificate as a secret, and pass it to "
-            + "\"swarmctl ingress enable --certificate\"";
+            + "\"swarmctl ingress enable --certificate-add\"";
         if (certificate.RetryAt is not null)
         {
             return Remedy.Run("fix that error, and order it again", $"route retry {CommandWords.Quote(host)}");
@@ -178,8 +178,10 @@ public static class RouteProblems
 
         var cause = "it has no certificate";
         var severity = Severity.Critical;
-        var windowEnd = view.Find<HostCertificate>(host)?.RenewalWindowEnd?.ToDateTimeOffset();
-        if (isValid && !isOwn && windowEnd < now)
+        var issued = view.Find<HostCertificate>(host);
+        var windowEnd = issued?.RenewalWindowEnd?.ToDateTimeOffset();
+        var isOverdue = !isOwn && windowEnd < now;
+        if (isValid && isOverdue && issued!.IsRenewalUrgent)
         {
             cause = $"its certificate expires at {end:u}, but the CA wanted it renewed by {windowEnd:u}, "
                 + "and may have revoked it";
@@ -188,7 +190,7 @@ public static class RouteProblems
         else if (isValid)
         {
             cause = $"its certificate is valid until {end:u}, and is not renewed";
-            severity = endsSoon ? Severity.Warning : Severity.Advice;
+            severity = endsSoon || isOverdue ? Severity.Warning : Severity.Advice;
         }
         else if (end is not null)
         {

@@ -59,6 +59,8 @@ public static class ManagerCapabilities
             ? "the swarm"
         : capability == NodeCapabilities.EdgeOptions && IngressSettings.NeedEdgeOptions(view, view.IngressConfig)
             ? "the swarm"
+        : capability == NodeCapabilities.ReplacedCertificates && ReplacedCertificates.In(view.IngressConfig).Any()
+            ? "the swarm"
         : capability == NodeCapabilities.AccessLog && view.IngressConfig is { Spec.DisableAccessLog: true }
             ? "the swarm"
         : capability == NodeCapabilities.Deployers && view.Cluster?.Logins?.Logins.FirstOrDefault(l => l is { Stacks.Count: > 0, RevokedAt: null }) is { } login ? $"login {login.Name}"

@@ -77,7 +77,8 @@ public sealed class Secrets(ISwarmStore store, IIdSource ids)
 
         if (view.IngressConfig?.SecretCertificates.Any(c => c.SecretId == id) == true)
         {
-            throw UseCaseException.Invalid($"secret '{secret.Spec.Annotations.Name}' is in use by the ingress proxy");
+            throw UseCaseException.Invalid($"secret '{secret.Spec.Annotations.Name}' is in use by the ingress proxy; "
+                + "withdraw it with \"swarmctl ingress enable --certificate-rm\"");
         }
 
         var transaction = new StoreTransaction().RequireUnreferenced(ObjectKind.Secret, id).Remove<Secret>(id);

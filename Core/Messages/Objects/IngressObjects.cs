@@ -16,7 +16,11 @@ public sealed partial class HostCertificate : IStoreObject
 public sealed partial class SecretCertificate
 {
     /// <summary>Whether it names the host or the host's wildcard.</summary>
-    public bool Covers(string host) => Names.Contains(host) || Names.Contains(Wildcards.Of(host));
+    public bool Covers(string host)
+    {
+        var served = KeptFor.Count > 0 ? KeptFor : Names;
+        return served.Contains(host) || served.Contains(Wildcards.Of(host));
+    }
 }
 
 public sealed partial class ServiceRoute

@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Store;
 using SwarmOrleans.Testing;
@@ -42,6 +43,59 @@ public sealed class RouteCertificateLoopTests
         world.PassHours(10);
         Assert.InRange(world.Ca.Orders[1].At, start, start.AddMinutes(65));
         Assert.Equal("aYhba4dGQEHhs3uEe6CuLN4ByNQ.AIdlQyE", world.Ca.Orders[1].Replaces);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void FailedRenewal_SuggestsARevocation_OnlyIfTheCaHasAdvancedIt(bool isAdvanced)
+    {
+        using var world = new World();
+        world.AddProxyNode();
+        world.Ca.Window = world.Now.AddHours(142);
+        world.PassHours(12);
+        world.Ca.Verdict = "invalid";
+        world.Ca.Window = isAdvanced ? world.Now.AddHours(-2) : world.Ca.Window;
+        world.PassHours(140);
+
+        var cause = RouteProblems.OfSettings(world.View, world.Now).Single(s => s.Kind == "route-certificate").Cause;
+
+        Assert.True(world.Row.RenewalWindowEnd.ToDateTimeOffset() < world.Now);
+        Assert.Contains(isAdvanced ? "revoked it: dns" : "is not renewed: dns", cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void ReplacedCertificate_ServesUntilItsSuccessorIsIssued()
+    {
+        using var world = new World();
+        world.Ca.Verdict = "invalid";
+        world.UseOwnCertificate(Host);
+        world.UseOwnCertificate("other.test");
+        world.PassSeconds(30);
+        Assert.Equal(RouteCertificate.Types.Source.Secret, world.Certificate.Source);
+        Assert.Equal("dns: no A record", world.Certificate.LastError);
+
+        world.Ca.Verdict = "ready";
+        world.PassHours(1);
+
+        Assert.True(world.Certificate is { Source: RouteCertificate.Types.Source.Acme, NotAfter: not null });
+        Assert.Null(ProxyItems.Of(world.View, world.View.FindByName<Secret>(Host)));
+    }
+
+    [Fact]
+    public void ReplacedCertificate_GivesWayToTheLocalCa_OnlyWhenItExpires()
+    {
+        using var world = new World();
+        world.SetHosts("a.internal");
+        world.UseOwnCertificate("a.internal");
+        world.UseOwnCertificate("other.test");
+
+        world.PassHours(23);
+        Assert.Equal(RouteCertificate.Types.Source.Secret, RouteQueries.CertificateOf(world.View, "a.internal").Source);
+
+        world.PassHours(2);
+        Assert.Empty(ReplacedCertificates.In(world.View.IngressConfig));
+        Assert.NotNull(RouteQueries.CertificateOf(world.View, "a.internal").NotAfter);
     }
 
     [Fact]
@@ -238,6 +292,27 @@ public sealed class RouteCertificateLoopTests
             _thread.Finish(update);
             return update.Result;
         }
+
+        /// <summary>Replaces the list with a certificate that lasts one more day.</summary>
+        public void UseOwnCertificate(string host)
+        {
+            var data = Google.Protobuf.ByteString.CopyFromUtf8(OwnCertificateTests.PemOf(host, Now.AddDays(-29)));
+            var spec = new SecretSpec { Annotations = new() { Name = host }, Data = data };
+            _thread.Finish(_test.CreateAsync(new Secret { Id = $"secret-{host}", Spec = spec }));
+            Change(request =>
+            {
+                request.Spec.CertificateSecrets.Clear();
+                request.Spec.CertificateSecrets.Add(host);
+            });
+        }
+
+        public void AddProxyNode() => _thread.Finish(_test.CreateAsync(new Node
+        {
+            Id = "proxy",
+            Spec = new NodeSpec(),
+            Description = new NodeDescription { Capabilities = { NodeCapabilities.All.Select(c => c.Name) } },
+            Status = new NodeStatus { State = NodeStatus.Types.State.Ready },
+        }));
 
         public void Retry() => _thread.Finish(_settings.RetryAsync(Host, default));
 
