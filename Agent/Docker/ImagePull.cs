@@ -24,11 +24,13 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
     private readonly ConcurrentDictionary<string, long> _prefetched = new(StringComparer.Ordinal);
     private (StorePull Store, PulledImages Pulled, TimeProvider Time)? _node;
     private PullBudget? _budget;
+    private IImageSource? _managers;
 
     /// <summary>Enables the image store, and records pulls for the clean-up.</summary>
     public void Use(IImageSource source, PulledImages pulled, PullBudget budget, TimeProvider time)
     {
         _budget = budget;
+        _managers = source;
         _node = (new StorePull(client, source, budget), pulled, time);
     }
 
@@ -51,7 +53,7 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
         }
     }
 
-    /// <returns>The image to run: the spec's, or its copy in the image store if the registry fails.</returns>
+    /// <returns>The image to run: the spec's, or the same image under another name if the registry fails.</returns>
     public async Task<string> RunAsync(ContainerSpec spec, string taskId, CancellationToken cancellationToken)
     {
         if (SwarmImage.IsNamedBy(spec.Image))
@@ -64,7 +66,7 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
         if (_prefetched.TryGetValue(spec.Image, out var at)
             && _node?.Time.GetElapsedTime(at) < PrefetchLifetime
             && await _images.InspectAsync(spec.Image, cancellationToken) is null
-            && await PullCopyAsync(spec, taskId, cancellationToken) is { } prefetched)
+            && await PullSubstituteAsync(spec, taskId, cancellationToken) is { } prefetched)
         {
             return prefetched;
         }
@@ -76,13 +78,13 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
         }
         catch (TaskException e) when (!e.IsTemporary || e.InnerException is DockerApiException)
         {
-            if (await PullCopyAsync(spec, taskId, cancellationToken) is not { } copy)
+            if (await PullSubstituteAsync(spec, taskId, cancellationToken) is not { } substitute)
             {
                 throw;
             }
 
-            LogStoredCopy(spec.Image, e.Message);
-            return copy;
+            LogSubstitute(spec.Image, substitute, e.Message);
+            return substitute;
         }
     }
 
@@ -118,6 +120,38 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
         }
 
         return answer.Message;
+    }
+
+    private async Task<string?> PullSubstituteAsync(
+        ContainerSpec spec, string taskId, CancellationToken cancellationToken) =>
+        await PullCopyAsync(spec, taskId, cancellationToken)
+        ?? await PullPlatformImageAsync(spec, taskId, cancellationToken);
+
+    // The registry may have deleted only the index.
+    private async Task<string?> PullPlatformImageAsync(
+        ContainerSpec spec, string taskId, CancellationToken cancellationToken)
+    {
+        if (_managers is null || !IsFixed(spec.Image))
+        {
+            return null;
+        }
+
+        try
+        {
+            var request = new GetImageRequest { CopyOf = spec.Image, TaskId = taskId };
+            var image = await _managers.FindPlatformImageAsync(request, cancellationToken);
+            if (image is not null)
+            {
+                await EnsureAsync(new ContainerSpec(spec) { Image = image }, known: null, cancellationToken);
+            }
+
+            return image;
+        }
+        catch (TaskException)
+        {
+            // The task reports the failure of the image that its spec names.
+            return null;
+        }
     }
 
     private async Task<string?> PullCopyAsync(ContainerSpec spec, string taskId, CancellationToken cancellationToken)
@@ -213,8 +247,8 @@ internal sealed partial class ImagePull(DockerClient client, ILogger logger)
     [LoggerMessage(6110, LogLevel.Warning, "cannot pull image {Image}, using the local copy: {Reason}")]
     private partial void LogOldImage(string image, string reason);
 
-    [LoggerMessage(6114, LogLevel.Warning, "cannot pull image {Image}, using its copy in the image store: {Reason}")]
-    private partial void LogStoredCopy(string image, string reason);
+    [LoggerMessage(6114, LogLevel.Warning, "cannot pull image {Image}, using its copy {Substitute}: {Reason}")]
+    private partial void LogSubstitute(string image, string substitute, string reason);
 
     // Progress<T> would report later, on another thread.
     private sealed class LastError : IProgress<JSONMessage>

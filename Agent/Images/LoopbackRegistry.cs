@@ -21,14 +21,14 @@ internal sealed class LoopbackRegistry : IHttpApplication<HttpContext>, IAsyncDi
 {
     public const string User = "swarm";
 
-    private readonly IImageSource _source;
+    private readonly IBlobSource _source;
     private readonly StoredImage _image;
     private readonly bool _verifies;
     private readonly WebApplication _host;
     private readonly IServer _server;
     private ListenOptions? _listener;
 
-    private LoopbackRegistry(IImageSource source, StoredImage image, bool verifies)
+    private LoopbackRegistry(IBlobSource source, StoredImage image, bool verifies)
     {
         (_source, _image, _verifies) = (source, image, verifies);
         var builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
@@ -57,7 +57,7 @@ internal sealed class LoopbackRegistry : IHttpApplication<HttpContext>, IAsyncDi
     /// <param name="image">The image to serve.</param>
     /// <param name="verifies">Has the managers check their files first.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
-    public static async Task<LoopbackRegistry> StartAsync(IImageSource source, StoredImage image, bool verifies, CancellationToken cancellationToken)
+    public static async Task<LoopbackRegistry> StartAsync(IBlobSource source, StoredImage image, bool verifies, CancellationToken cancellationToken)
     {
         var registry = new LoopbackRegistry(source, image, verifies);
         await registry._server.StartAsync(registry, cancellationToken);

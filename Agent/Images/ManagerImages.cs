@@ -19,6 +19,16 @@ public sealed class ManagerImages(Func<IEnumerable<IManagerLink>> managers, Time
         cancellationToken);
 
     /// <inheritdoc />
+    public async Task<string?> FindPlatformImageAsync(GetImageRequest request, CancellationToken cancellationToken)
+    {
+        var found = await AskAsync(
+            async client =>
+                await client.FindPlatformImageAsync(request, deadline: Deadline, cancellationToken: cancellationToken),
+            cancellationToken);
+        return found.References.FirstOrDefault();
+    }
+
+    /// <inheritdoc />
     public Task ReadAsync(ReadBlobRequest request, Func<ReadOnlyMemory<byte>, Task> write, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);

@@ -28,8 +28,14 @@ internal sealed class StorePull(DockerClient client, IImageSource source, PullBu
         {
             var image = known ?? await source.GetAsync(new() { ImageId = reference.Id }, cancellationToken);
             image = new StoredImage(image) { Name = reference.Name };
+            var blobs = new UnpackedLayers(source);
+            if (image.Layers.Any(UnpackedLayers.IsPacked) && await LacksZstdAsync(cancellationToken))
+            {
+                image = await blobs.DescribeAsync(image, cancellationToken);
+            }
+
             await budget.RunAsync(
-                PullBudget.EstimateOf(image), stop => PullAsync(reference, image, stop), cancellationToken);
+                PullBudget.EstimateOf(image), stop => PullAsync(reference, image, blobs, stop), cancellationToken);
         }
         catch (TaskException e)
         {
@@ -37,12 +43,19 @@ internal sealed class StorePull(DockerClient client, IImageSource source, PullBu
         }
     }
 
-    private async Task PullAsync(SwarmImage reference, StoredImage image, CancellationToken cancellationToken)
+    private async Task<bool> LacksZstdAsync(CancellationToken cancellationToken)
     {
-        var error = await TryAsync(reference, image, verifies: false, cancellationToken);
+        var engine = await Errors.TranslateAsync(() => client.System.GetVersionAsync(cancellationToken));
+        return UnpackedLayers.AreNeededBy(engine.Version);
+    }
+
+    private async Task PullAsync(
+        SwarmImage reference, StoredImage image, IBlobSource blobs, CancellationToken cancellationToken)
+    {
+        var error = await TryAsync(reference, image, blobs, verifies: false, cancellationToken);
         if (error is not null && !DiskFullException.IsCauseOf(error))
         {
-            error = await TryAsync(reference, image, verifies: true, cancellationToken);
+            error = await TryAsync(reference, image, blobs, verifies: true, cancellationToken);
         }
 
         if (error is not null)
@@ -52,10 +65,11 @@ internal sealed class StorePull(DockerClient client, IImageSource source, PullBu
     }
 
     // Returns the engine's error, which may come from a corrupt file on a manager.
-    private async Task<TaskException?> TryAsync(SwarmImage reference, StoredImage image, bool verifies, CancellationToken cancellationToken)
+    private async Task<TaskException?> TryAsync(
+        SwarmImage reference, StoredImage image, IBlobSource blobs, bool verifies, CancellationToken cancellationToken)
     {
-        await using var registry = await LoopbackRegistry.StartAsync(source, image, verifies, cancellationToken);
-        var pulled = $"{registry.Address}/{reference.Id}";
+        await using var registry = await LoopbackRegistry.StartAsync(blobs, image, verifies, cancellationToken);
+        var pulled = $"{registry.Address}/{image.Name}@{image.Digest}";
         try
         {
             var login = new AuthConfig { Username = LoopbackRegistry.User, Password = registry.Password, ServerAddress = registry.Address };

@@ -44,6 +44,16 @@ internal sealed class ImageTransferService(ISwarmStore store, BlobReplica replic
         return true;
     });
 
+    public override Task<ImageReferences> FindPlatformImage(GetImageRequest request, ServerCallContext context) =>
+        AnswerAsync(async () =>
+        {
+            var nodeId = CallerContext.NodeIdOf(context, security);
+            var image = Find(store.Current) ?? Find(await store.ViewAsync(context.CancellationToken));
+            return image is null ? new ImageReferences() : new ImageReferences { References = { image } };
+
+            string? Find(StoreView view) => ImageIndexes.PlatformImageFor(view, nodeId, request.CopyOf, request.TaskId);
+        });
+
     public override Task<ImageReferences> FindUsedImages(ImageReferences request, ServerCallContext context) => AnswerAsync(async () =>
     {
         if (_uses is not { } uses || time.GetElapsedTime(uses.Item2) > UsesLifetime)

@@ -10,6 +10,10 @@ internal sealed class RegistryCopier(
     ISwarmStore store, ImagePushes pushes, BlobLeases leases, RegistryConnector connect, TimeProvider time)
 {
     private const int MaxDownloads = 3;
+    private const int MaxAttempts = 5;
+
+    /// <summary>The wait after a blob's first broken download. It doubles with each further one.</summary>
+    public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <returns>Warnings.</returns>
     /// <exception cref="UseCaseException">An image cannot be copied, or they do not fit together.</exception>
@@ -52,26 +56,42 @@ internal sealed class RegistryCopier(
 
     private async Task DownloadAsync(PlannedCopy copy, ImageBlob blob, CancellationToken cancellationToken)
     {
-        try
+        for (var attempt = 1; ; attempt++)
         {
             using var repository = connect(copy.Source, copy.Login);
-            var request = new WriteBlobRequest { Blob = blob };
-            await foreach (var part in repository.ReadAsync(blob, BlobDirectory.PartSize, cancellationToken))
+            try
             {
-                request.Data = UnsafeByteOperations.UnsafeWrap(part);
-                await pushes.WriteAsync(request, cancellationToken);
-                request.Part++;
+                await TransferAsync(repository, copy.Source, blob, cancellationToken);
+                return;
+            }
+            catch (Exception e) when (e is RegistryException or IOException)
+            {
+                var isTransient = e is RegistryException failure && (!failure.IsAbsent || !repository.WasReached);
+                if (!isTransient || attempt == MaxAttempts)
+                {
+                    throw CopyPlanner.Refusal(copy.Source, e.Message);
+                }
             }
 
-            if (!await pushes.FinishAsync(blob, cancellationToken))
-            {
-                var name = ImageManifest.Abbreviate(blob.Digest);
-                throw CopyPlanner.Refusal(copy.Source, $"the content of blob {name} does not match its digest");
-            }
+            await Task.Delay(RetryDelay * (1 << (attempt - 1)), time, cancellationToken);
         }
-        catch (Exception e) when (e is RegistryException or IOException)
+    }
+
+    private async Task TransferAsync(
+        IImageRepository repository, ImageReference image, ImageBlob blob, CancellationToken cancellationToken)
+    {
+        var request = new WriteBlobRequest { Blob = blob };
+        await foreach (var part in repository.ReadAsync(blob, BlobDirectory.PartSize, cancellationToken))
         {
-            throw CopyPlanner.Refusal(copy.Source, e.Message);
+            request.Data = UnsafeByteOperations.UnsafeWrap(part);
+            await pushes.WriteAsync(request, cancellationToken);
+            request.Part++;
+        }
+
+        if (!await pushes.FinishAsync(blob, cancellationToken))
+        {
+            var name = ImageManifest.Abbreviate(blob.Digest);
+            throw CopyPlanner.Refusal(image, $"the content of blob {name} does not match its digest");
         }
     }
 }

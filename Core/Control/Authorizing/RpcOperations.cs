@@ -83,6 +83,7 @@ public static class RpcOperations
         (Operation.Administer, Ours + "CloneProbes", "ProbeAgent ProbeManager"),
         (Operation.Administer, Ours + "Doctor", "Examine Probe Report"),
         (Operation.Administer, Ours + "ImageTransfers", "GetImage ReadBlob FindUsedImages ListBlobs ReplicateBlobs"),
+        (Operation.Administer, Ours + "ImageTransfers", "FindPlatformImage"),
         (Operation.Administer, Ours + "LocalVolumeControl", "ReportLocalVolumes AdmitTask IdentifyContainers"),
         (Operation.Administer, Ours + "ManagerGroup", "Forward ReadIndex GetTerm PullSnapshot GetKeyring GetLeader"),
         (Operation.Administer, Ours + "NodeLogs", "ReadNodeLogs"),

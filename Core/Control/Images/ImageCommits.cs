@@ -30,6 +30,7 @@ internal static class ImageCommits
 
         foreach (var (service, image) in ImagesOf(specs))
         {
+            ImageIndexes.Record(view, release, image, note);
             var told = note?.ImageCommits.GetValueOrDefault(service);
             var commit = told is { Length: > 0 } ? told : known.GetValueOrDefault(image) ?? told;
             if (commit is not null)
@@ -47,13 +48,14 @@ internal static class ImageCommits
     /// <summary>Other inputs can give the deployed image, and so no release. The next machine must know them.</summary>
     public static void Amend(StoreView view, Release next, ReleaseNote? note)
     {
-        if (note is not { ImageInputs.Count: > 0 })
+        if (note is null or { ImageInputs.Count: 0, ImageIndexes.Count: 0 })
         {
             return;
         }
 
         foreach (var (_, image) in ImagesOf(view.Find<ReleaseSpecs>(next.Id)))
         {
+            ImageIndexes.Record(view, next, image, note);
             if (note.ImageInputs.TryGetValue(image, out var built))
             {
                 next.ImageInputs[image] = built;

@@ -50,7 +50,13 @@ public sealed class ImageUses(StoreView view)
             (SwarmImage.Of(image)?.Id ?? RegistryCopies.For(view, task, image)?.Id) == imageId;
     }
 
-    internal static IEnumerable<SwarmTask> LiveTasksOf(StoreView view, string nodeId) =>
+    /// <summary>The node's task with that ID and image, or without an ID those that prefetch the image.</summary>
+    internal static IEnumerable<SwarmTask> TasksPulling(StoreView view, string nodeId, string image, string taskId) =>
+        LiveTasksOf(view, nodeId).Where(task => taskId.Length == 0
+            ? task.Prefetch?.Image == image
+            : task.Id == taskId && task.Spec?.Container?.Image == image);
+
+    private static IEnumerable<SwarmTask> LiveTasksOf(StoreView view, string nodeId) =>
         view.Tasks.OfNode(nodeId).Where(task => task.Status?.State is >= TaskState.Assigned and <= TaskState.Running);
 
     // An engine has the digest as a tag.

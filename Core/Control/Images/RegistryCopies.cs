@@ -8,10 +8,7 @@ public static class RegistryCopies
 {
     /// <summary>The copy for a task of the node, or without a task ID for a prefetch; null if there is none.</summary>
     public static StoredImage? AssignedTo(StoreView view, string nodeId, string image, string taskId) =>
-        ImageUses.LiveTasksOf(view, nodeId)
-            .Where(task => taskId.Length == 0
-                ? task.Prefetch?.Image == image
-                : task.Id == taskId && task.Spec?.Container?.Image == image)
+        ImageUses.TasksPulling(view, nodeId, image, taskId)
             .Select(task => For(view, task, image))
             .FirstOrDefault(copy => copy is not null);
 

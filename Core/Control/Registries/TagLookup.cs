@@ -16,10 +16,16 @@ internal sealed class TagLookup(StoreView view, string stack, string image, IIma
     public bool HasMovedFor(ServiceSpec spec) => _digest is not null && PinOf(spec) is { } pin && pin != _digest;
 
     /// <summary>A digest stays for as long as the images for the nodes' platforms do.</summary>
-    public async Task PinAsync(ServiceSpec spec, CancellationToken cancellationToken)
+    /// <returns>The pinned index; null for a single image.</returns>
+    public async Task<RegistryIndex?> PinAsync(ServiceSpec spec, CancellationToken cancellationToken)
     {
         var digest = await ResolveAsync(cancellationToken);
         var images = await repository.ListAsync(digest, cancellationToken);
+        if (image.EndsWith($"@{digest}", StringComparison.Ordinal))
+        {
+            return ImageIndexes.Of(view, digest, images);
+        }
+
         if ((PinOf(spec) ?? PinInStack()) is { } pin && pin != digest)
         {
             // A registry may delete an index that has lost its tag.
@@ -40,6 +46,8 @@ internal sealed class TagLookup(StoreView view, string stack, string image, IIma
         {
             spec.Task.Placement.Platforms.AddRange(images.Select(found => found.ForPlacement()));
         }
+
+        return ImageIndexes.Of(view, digest, images);
     }
 
     /// <summary>What a client needs to choose between the registry's image and its own.</summary>

@@ -63,6 +63,7 @@ public static class RoleTable
         ["swarmorleans.v1.ImageTransfers/"] = Callers.Manager,
         ["swarmorleans.v1.ImageTransfers/GetImage"] = Callers.Node,
         ["swarmorleans.v1.ImageTransfers/ReadBlob"] = Callers.Node,
+        ["swarmorleans.v1.ImageTransfers/FindPlatformImage"] = Callers.Node,
         ["swarmorleans.v1.ImageTransfers/FindUsedImages"] = Callers.Node,
         ["swarmorleans.v1.CloneProbes/"] = Callers.Manager,
         ["swarmorleans.v1.PathProbes/"] = Callers.Node,

@@ -55,7 +55,9 @@ internal sealed class RegistryTransport(IReadOnlyCollection<string> insecureRegi
             isInsecure || errors == SslPolicyErrors.None || (errors == SslPolicyErrors.RemoteCertificateChainErrors && IsIssuedBy(authorities, certificate!, chain!))
                 ? true
                 : throw new AuthenticationException($"untrusted TLS certificate ({errors}); put its CA into {directory}/ca.crt, or pass --insecure-registry to swarmd");
-        return new HttpClient(handler) { MaxResponseContentBufferSize = MaxResponseSize };
+        var client = new HttpClient(handler) { MaxResponseContentBufferSize = MaxResponseSize };
+        client.DefaultRequestHeaders.UserAgent.Add(new(Product.Name, Product.Version));
+        return client;
     }
 
     private static void Load(string file, X509Certificate2Collection authorities, X509Certificate2Collection identities)

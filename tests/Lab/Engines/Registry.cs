@@ -16,7 +16,7 @@ public sealed class Registry : IAsyncDisposable
 
     private const string Settings = $$"""
         version: 0.1
-        storage: {filesystem: {rootdirectory: {{Host.Home}}/registry/images} }
+        storage: {filesystem: {rootdirectory: {{Host.Home}}/registry/images}, delete: {enabled: true} }
         http: {addr: "{{Address}}"}
         auth: {htpasswd: {realm: test, path: {{Host.Home}}/registry/htpasswd} }
         """;

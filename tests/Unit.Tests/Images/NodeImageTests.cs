@@ -170,7 +170,10 @@ public sealed class NodeImageTests : IDisposable, IImageSource, IEngineImages
     Task<StoredImage> IImageSource.GetAsync(GetImageRequest request, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
-    Task IImageSource.ReadAsync(ReadBlobRequest request, Func<ReadOnlyMemory<byte>, Task> write, CancellationToken cancellationToken) => write(Content.AsMemory((int)request.Offset));
+    Task IBlobSource.ReadAsync(ReadBlobRequest request, Func<ReadOnlyMemory<byte>, Task> write, CancellationToken cancellationToken) => write(Content.AsMemory((int)request.Offset));
+
+    Task<string?> IImageSource.FindPlatformImageAsync(GetImageRequest request, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
     Task<IReadOnlyList<string>> IImageSource.FindUsedAsync(IEnumerable<string> references, CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([.. references.Intersect(_named)]);
 
@@ -189,7 +192,11 @@ public sealed class NodeImageTests : IDisposable, IImageSource, IEngineImages
 
     Task<bool> IEngineImages.RemoveAsync(string image, CancellationToken cancellationToken)
     {
-        var found = Find(image)!;
+        if (Find(image) is not { } found)
+        {
+            return Task.FromResult(false);
+        }
+
         if (found.Tags.Count > 1)
         {
             _engine[_engine.IndexOf(found)] = found with { Tags = [.. found.Tags.Except([image])] };

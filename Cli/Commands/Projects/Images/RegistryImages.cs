@@ -79,6 +79,7 @@ internal sealed class RegistryImages(GlobalOptions globals, ParseResult result, 
         {
             var resolved = await ResolveAsync(specs, cancellationToken);
             specs.ForEach(spec => Pin(spec.Task, resolved[spec.Task.Container.Image]));
+            request.Note.ResolvedImages.AddRange(resolved.Values.Select(image => image.Pinned!).Except(resolved.Keys));
         }
 
         foreach (var spec in specs)

@@ -27,9 +27,12 @@ internal static class StackImages
         CancellationToken cancellationToken)
     {
         var specs = request.Services.Append(request.OneOffService).OfType<ServiceSpec>();
-        var images = specs.Where(s => s.Task?.Container is not null && MustAsk(request.ResolveImage, view, s)).ToLookup(s => s.Task.Container.Image);
+        var images = specs.Where(s => s.Task?.Container is not null)
+            .Where(s => MustAsk(request.ResolveImage, view, s) || IsResolved(request, s.Task.Container.Image))
+            .ToLookup(s => s.Task.Container.Image);
+        var indexes = new ConcurrentDictionary<string, RegistryIndex>(StringComparer.Ordinal);
         var timeout = request.ResolveTimeout is { Seconds: > 0 and < 3600 } given ? TimeSpan.FromSeconds(given.Seconds) : Timeout.InfiniteTimeSpan;
-        var warnings = new ConcurrentBag<string>();
+        var warnings = new ConcurrentBag<List<string>>();
         var lookups = new ConcurrentBag<ImageLookup>();
         await Parallel.ForEachAsync(images, new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = cancellationToken }, async (services, stop) =>
         {
@@ -47,7 +50,10 @@ internal static class StackImages
 
                 foreach (var spec in services)
                 {
-                    await tag.PinAsync(spec, either.Token);
+                    if (await tag.PinAsync(spec, either.Token) is { } index)
+                    {
+                        indexes[spec.Task.Container.Image] = index;
+                    }
                 }
 
                 if (request.LocalImages.TryGetValue(services.Key, out var localDigest))
@@ -60,26 +66,18 @@ internal static class StackImages
             {
                 var failure = e as RegistryException ?? new RegistryException(
                     $"the registry did not answer within {timeout.TotalSeconds} s", isAbsent: !repository!.WasReached);
-                var cause = failure.Message;
-                if (tag is not null && services.Any(tag.HasMovedFor))
-                {
-                    throw UseCaseException.Precondition($"the tag {services.Key} has moved, but its image cannot be "
-                        + $"read: {cause}; try again, or keep the deployed image with --resolve-image changed");
-                }
-
+                warnings.Add(WarningsOf(view, services, tag, failure.Message));
                 if (request.LocalImages.ContainsKey(services.Key))
                 {
                     var outcome = failure.IsAbsent ? Outcome.Absent : Outcome.Failed;
                     lookups.Add(new ImageLookup { Image = services.Key, Outcome = outcome });
                 }
-
-                foreach (var isPinned in services.Select(s => IsPinned(StoredContainer(view, s), services.Key)).Distinct())
-                {
-                    warnings.Add($"image {services.Key} {(isPinned ? "keeps its digest, and was not checked for a new version" : "is not pinned to a digest, so nodes may run different versions")}: {cause}");
-                }
             }
         });
-        return new PinnedImages([.. warnings.Order(StringComparer.Ordinal)], [.. lookups]);
+        request.Note ??= new ReleaseNote();
+        request.Note.ImageIndexes.Clear();
+        request.Note.ImageIndexes.Add(indexes);
+        return new PinnedImages([.. warnings.SelectMany(texts => texts).Order(StringComparer.Ordinal)], [.. lookups]);
     }
 
     /// <summary>Leaves a service the image that it has when that is the wanted one, pinned by an earlier deployment or by another client.</summary>
@@ -97,6 +95,32 @@ internal static class StackImages
             next.Task.Placement.Platforms.AddRange(placement.Platforms);
         }
     }
+
+    private static List<string> WarningsOf(
+        StoreView view, IGrouping<string, ServiceSpec> services, TagLookup? tag, string cause)
+    {
+        var image = services.Key;
+        if (tag is not null && services.Any(tag.HasMovedFor))
+        {
+            throw UseCaseException.Precondition($"the tag {image} has moved, but its image cannot be "
+                + $"read: {cause}; try again, or keep the deployed image with --resolve-image changed");
+        }
+
+        if (ImageReference.TryParse(image) is { Digest: not null })
+        {
+            return [$"image {image} is pinned, but its manifest cannot be read: {cause}"];
+        }
+
+        var effects = services.Select(spec => IsPinned(StoredContainer(view, spec), image)
+            ? "keeps its digest, and was not checked for a new version"
+            : "is not pinned to a digest, so nodes may run different versions");
+        return [.. effects.Distinct().Select(effect => $"image {image} {effect}: {cause}")];
+    }
+
+    private static bool IsResolved(DeployStackRequest request, string image) =>
+        request.Note?.ResolvedImages.Contains(image) == true
+        && ImageReference.TryParse(image) is { Digest: not null }
+        && !SwarmImage.IsNamedBy(image);
 
     private static ContainerSpec? StoredContainer(StoreView view, ServiceSpec spec) => view.FindByName<Service>(spec.Annotations?.Name ?? "")?.Spec.Task.Container;
 

@@ -35,6 +35,11 @@ internal sealed class IndexRegistry : IAsyncDisposable
     /// <summary>By the request's method.</summary>
     public Func<string, int> Status { get; set; } = _ => 200;
 
+    /// <summary>Says for each download of a layer whether its connection is reset before the end.</summary>
+    public Func<bool> BreaksLayer { get; set; } = () => false;
+
+    public ConcurrentQueue<string> UserAgents { get; } = new();
+
     public async Task StartAsync()
     {
         await _server.StartAsync();
@@ -77,9 +82,15 @@ internal sealed class IndexRegistry : IAsyncDisposable
     private async Task RespondAsync(HttpContext context)
     {
         Methods.Enqueue(context.Request.Method);
+        UserAgents.Enqueue(context.Request.Headers.UserAgent.ToString());
         var body = Content.GetValueOrDefault(context.Request.Path.Value!.Split('/')[^1]);
         context.Response.StatusCode = body is null ? 404 : Status(context.Request.Method);
-        if (context.Response.StatusCode == 200)
+        if (body is { Length: LayerSize } && BreaksLayer())
+        {
+            await context.Response.Body.WriteAsync(body.AsMemory(..^1), context.RequestAborted);
+            context.Abort();
+        }
+        else if (context.Response.StatusCode == 200)
         {
             context.Response.Headers["Docker-Content-Digest"] = ImageManifest.DigestOf(body);
             await context.Response.Body.WriteAsync(body, context.RequestAborted);

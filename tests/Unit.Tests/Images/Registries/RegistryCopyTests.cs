@@ -20,7 +20,10 @@ public sealed class RegistryCopyTests : RegistryTest
         var replica = new BlobReplica(World.Store, _blobs, peers: null!, World.Time, NullLogger<BlobReplica>.Instance);
         var eviction = new ImageEviction(World.Store, replica, World.Time, NullLogger<ImageEviction>.Instance);
         var pushes = new ImagePushes(World.Store, replica, new(World.Store, World.Time), eviction, Stop);
-        Copier = new(World.Store, pushes, replica.Leases, (image, login) => Registries!(image, login), World.Time);
+        Copier = new(World.Store, pushes, replica.Leases, (image, login) => Registries!(image, login), World.Time)
+        {
+            RetryDelay = TimeSpan.Zero,
+        };
     }
 
     private string[] Storing => [.. Deploy, "--store-images"];
@@ -119,6 +122,21 @@ public sealed class RegistryCopyTests : RegistryTest
         await FailsAsync($"--store-images: cannot copy image {Image}", Storing);
 
         Assert.Equal(0, View.Count<Service>() + Copies.Count);
+    }
+
+    [Fact]
+    public async Task BrokenDownload_IsTriedFiveTimes()
+    {
+        await StartAsync();
+        var downloads = 0;
+        Registry.BreaksLayer = () => ++downloads < 10;
+
+        await FailsAsync("cannot copy image", Storing);
+        Assert.Equal(5, downloads);
+        await DoAsync(Storing);
+
+        Assert.All(Assert.Single(Copies).Blobs, blob => Assert.True(_blobs.Has(blob)));
+        Assert.All(Registry.UserAgents, agent => Assert.Matches(@"^SwarmOrleans/\d", agent));
     }
 
     [Fact]

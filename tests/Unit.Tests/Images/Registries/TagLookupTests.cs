@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using SwarmOrleans.Cli.Commands.Projects;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
@@ -30,6 +31,39 @@ public sealed class TagLookupTests : RegistryTest
         var third = Registry.Publish("1", amd64: 2);
         await DoAsync([.. Deploy, flag, "always"]);
         Assert.Equal($"{Image}@{third}", TaskOf("db").Container.Image);
+    }
+
+    [Theory]
+    [InlineData("--resolve-image")]
+    [InlineData("--pull")]
+    public async Task NodeWithTheTask_LearnsItsOwnImageInThePinnedIndex(string flag)
+    {
+        var index = await StartAsync();
+        var own = JsonNode.Parse(Registry.Content[index])!["manifests"]![0]!["digest"];
+        await DoAsync([.. Deploy, flag, "always"]);
+        await Registry.StopAsync();
+        await DoAsync([.. Deploy, "--force-recreate"]);
+        var task = ControlWorld.TaskOf(Stored("db"), "task", TaskState.Preparing, nodeId: "amd");
+        task.ServiceAnnotations = Stored("db").Spec.Annotations;
+        await World.CreateAsync(task);
+        await AddNodeAsync("other", "x86_64");
+
+        Assert.Equal($"{Image}@{own}", ImageIndexes.PlatformImageFor(View, "amd", $"{Image}@{index}", task.Id));
+        Assert.Null(ImageIndexes.PlatformImageFor(View, "other", $"{Image}@{index}", task.Id));
+        Assert.All(View.All<Release>(), release => Assert.Single(release.ImageIndexes));
+    }
+
+    [Fact]
+    public async Task UnchangedDeployment_AddsToTheIndexOfTheLastRelease()
+    {
+        await StartAsync();
+        await DoAsync(Deploy);
+        await AddNodeAsync("arm", "aarch64");
+
+        await DoAsync(Deploy);
+
+        var index = Assert.Single(Assert.Single(View.All<Release>()).ImageIndexes.Values);
+        Assert.Equal(["linux/amd64", "linux/arm64"], index.Manifests.Keys.Order());
     }
 
     [Fact]
