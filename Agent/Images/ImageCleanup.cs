@@ -203,6 +203,11 @@ internal sealed partial class ImageCleanup(
             {
                 return false;
             }
+
+            if (owned.BuiltNames.Contains(name))
+            {
+                await engine.RemoveAsync(BuildTag.OfOrigin(name), cancellationToken);
+            }
         }
 
         var left = await engine.InspectAsync(id, cancellationToken);

@@ -26,12 +26,13 @@ internal sealed record OwnedImage(EngineImage Image, IReadOnlyList<PulledImage> 
         }
     }
 
+    /// <summary>The names that swarmctl has built it under, and handed over.</summary>
+    public IEnumerable<string> BuiltNames =>
+        Image.Tags.Where(tag => StoreNames.Any(name => Image.Tags.Contains(BuildTag.Of(name, Image.Id, tag))));
+
     private IEnumerable<string> BuildTags => Image.Tags.Where(tag => BuildTag.StoreNameOf(tag) is not null);
 
     private IEnumerable<string> StoreNames => Image.Tags.Select(BuildTag.StoreNameOf).OfType<string>().Distinct();
-
-    private IEnumerable<string> BuiltNames =>
-        Image.Tags.Where(tag => StoreNames.Any(name => Image.Tags.Contains(BuildTag.Of(name, Image.Id, tag))));
 
     private static string Familiar(string name) => ImageReference.TryParse(name)?.Familiar ?? name;
 }

@@ -29,6 +29,9 @@ internal sealed class BuildInvocation(ImageBuild build, bool hasBuildx, string s
 
         // The paths are those of the user's own file, which a plain build uses without asking.
         start.Environment["BUILDX_BAKE_ENTITLEMENTS_FS"] = "0";
+
+        // Podman's default format drops HEALTHCHECK and SHELL. Docker ignores the variable.
+        start.Environment.TryAdd("BUILDAH_FORMAT", "docker");
         return start;
     }
 

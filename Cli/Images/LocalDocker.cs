@@ -2,7 +2,9 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Enumeration;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using SwarmOrleans.Compose.Building;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Images;
 
@@ -11,6 +13,11 @@ namespace SwarmOrleans.Cli.Images;
 /// <param name="engine">Answers sooner than another command would start.</param>
 internal sealed class LocalDocker(TextWriter progress, EngineConnection engine)
 {
+    private const int EmptyTarSize = 1024;
+
+    // Docker's and Podman's.
+    private static readonly string[] MissingImageErrors = ["no such image", "image not known"];
+
     /// <summary>Other builds run at the same time, so each line of output names its service.</summary>
     public bool IsConcurrent { get; init; }
 
@@ -21,10 +28,15 @@ internal sealed class LocalDocker(TextWriter progress, EngineConnection engine)
         if (isOk)
         {
             var fields = output.Trim().Split(' ');
-            return ImagePlatform.Allows(platform, fields.ElementAtOrDefault(1)) ? fields[0] : null;
+            return ImagePlatform.Allows(platform, fields.ElementAtOrDefault(1)) ? IdOf(fields[0]) : null;
         }
 
-        return error.Contains("no such image", StringComparison.OrdinalIgnoreCase) ? null : throw new CommandException($"docker image inspect {image}: {error}");
+        if (!Array.Exists(MissingImageErrors, text => error.Contains(text, StringComparison.OrdinalIgnoreCase)))
+        {
+            throw new CommandException($"docker image inspect {image}: {error}");
+        }
+
+        return null;
     }
 
     /// <summary>Null if the engine does not have the image, or if there is no docker or no engine to ask.</summary>
@@ -35,7 +47,7 @@ internal sealed class LocalDocker(TextWriter progress, EngineConnection engine)
         {
             var (isOk, output, _) = await RunAsync(arguments, ReadTextAsync, cancellationToken);
             var fields = output.Trim().Split(' ');
-            return isOk ? new LocalImage(fields[0], fields[1..]) : null;
+            return isOk ? new LocalImage(IdOf(fields[0]), fields[1..]) : null;
         }
         catch (CommandException)
         {
@@ -93,8 +105,16 @@ internal sealed class LocalDocker(TextWriter progress, EngineConnection engine)
         return archive;
     }
 
-    public static async Task<bool> HasContainerdStoreAsync(CancellationToken cancellationToken) =>
-        (await RunAsync(["info", "--format={{.DriverStatus}}"], ReadTextAsync, cancellationToken)).Output.Contains("io.containerd.snapshotter", StringComparison.Ordinal);
+    /// <summary>Whether only a pull or push gives an image a digest, unlike with containerd or Podman.</summary>
+    public static async Task<bool> HasClassicStoreAsync(CancellationToken cancellationToken)
+    {
+        // Podman's own command lacks the field. Behind Docker's command, its version names it.
+        var version = RunAsync(["version"], ReadTextAsync, cancellationToken);
+        var driver = await RunAsync(["info", "--format={{.DriverStatus}}"], ReadTextAsync, cancellationToken);
+        return !(await version).Output.Contains("Podman", StringComparison.Ordinal)
+            && driver.IsOk
+            && !driver.Output.Contains("io.containerd.snapshotter", StringComparison.Ordinal);
+    }
 
     /// <summary>Null if the engine does not answer.</summary>
     public static async Task<string?> TryGetEngineIdAsync(EngineConnection engine, CancellationToken cancellationToken)
@@ -116,7 +136,35 @@ internal sealed class LocalDocker(TextWriter progress, EngineConnection engine)
         return isOk ? null : error;
     }
 
-    /// <summary>Removes a tag, if it can.</summary>
+    /// <summary>Those of the images that the engine has, each with the label's value or an empty text.</summary>
+    public static async Task<List<(string Id, string Value)>> ReadLabelAsync(
+        string[] images, string label, CancellationToken cancellationToken)
+    {
+        // It fails if one is missing, but prints the others.
+        var (_, output, _) = await RunAsync(["image", "inspect", "--", .. images], ReadTextAsync, cancellationToken);
+        var found = output.StartsWith('[') ? JsonNode.Parse(output)!.AsArray() : [];
+        return [.. found.Select(image => (IdOf($"{image!["Id"]}"), $"{image["Config"]?["Labels"]?[label]}"))];
+    }
+
+    /// <summary>Creates an image without files. Returns the error; null after a success.</summary>
+    public static async Task<string?> TryCreateEmptyAsync(string tag, string label, CancellationToken cancellationToken)
+    {
+        var start = new ProcessStartInfo("docker", ["import", $"--change=LABEL {label}", "-", tag])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using var process = Start(start);
+        using var stop = cancellationToken.Register(process.Kill);
+        process.BeginOutputReadLine();
+        await WriteAsync(process.StandardInput, new string('\0', EmptyTarSize));
+        var error = await process.StandardError.ReadToEndAsync(cancellationToken);
+        await process.WaitForExitAsync(cancellationToken);
+        return process.ExitCode == 0 ? null : error.Trim();
+    }
+
+    /// <summary>Removes a tag, or an image by its ID, if it can.</summary>
     public static Task UntagAsync(string tag) =>
         RunAsync(["image", "rm", "--no-prune", "--", tag], ReadTextAsync, CancellationToken.None);
 
@@ -211,6 +259,10 @@ internal sealed class LocalDocker(TextWriter progress, EngineConnection engine)
             return isOk && version.Contains("buildx", StringComparison.Ordinal);
         });
     }
+
+    // Podman leaves out the algorithm.
+    private static string IdOf(string id) =>
+        ImageManifest.IsDigest(ImageManifest.Sha256 + id) ? ImageManifest.Sha256 + id : id;
 
     private static async Task WriteAsync(StreamWriter input, string? text)
     {

@@ -30,5 +30,6 @@ if [ "$1" = remove ]; then
   swarmctl compose -p "$stack" down -v
 else
   export APP_HOST=$subdomain${DOMAIN:?}
-  swarmctl compose -p "$stack" up --remove-orphans --message="$(git log -1 --format='%<(72,trunc)%s' | sed 's/ *$//')"
+  swarmctl compose -p "$stack" up --build-changed --remove-orphans \
+    --message="$(git log -1 --format='%<(72,trunc)%s' | sed 's/ *$//')"
 fi

@@ -3,7 +3,10 @@ on:
   push:
     branches: [main]
   pull_request:
-    types: [opened, synchronize, reopened, closed]
+    types: [opened, synchronize, reopened]
+  # Unlike pull_request, it also fires during a merge conflict.
+  pull_request_target:
+    types: [closed]
 permissions:
   contents: read
 concurrency: deploy-${{ github.event.pull_request.number || 'main' }}
@@ -19,20 +22,24 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+          submodules: recursive
       - run: ./deploy.sh main
         env:
           DEPLOY_LOGIN: ${{ secrets.MAIN_LOGIN }}
           DOMAIN: shop.example.com
 
+  # Forks and Dependabot get no secrets.
   preview:
     if: >-
-      github.event_name == 'pull_request' && github.event.action != 'closed'
+      github.event_name == 'pull_request'
       && github.event.pull_request.head.repo.full_name == github.repository
+      && github.event.pull_request.user.login != 'dependabot[bot]'
     runs-on: self-hosted
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+          submodules: recursive
       - run: ./deploy.sh preview ${{ github.event.pull_request.number }}
         env:
           DEPLOY_LOGIN: ${{ secrets.PREVIEW_LOGIN }}
@@ -40,11 +47,12 @@ jobs:
 
   remove:
     if: >-
-      github.event_name == 'pull_request' && github.event.action == 'closed'
+      github.event_name == 'pull_request_target'
       && github.event.pull_request.head.repo.full_name == github.repository
+      && github.event.pull_request.user.login != 'dependabot[bot]'
     runs-on: self-hosted
     steps:
-      # The pull request's branch may be gone.
+      # Never the pull request's branch: this event has the secrets, whoever wrote that.
       - uses: actions/checkout@v4
         with:
           ref: main

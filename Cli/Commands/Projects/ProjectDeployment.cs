@@ -97,7 +97,7 @@ internal sealed class ProjectDeployment(
         }
 
         var response = await wait.RetryAsync(SendAsync, cancellationToken);
-        options.Images.MarkDeployed(response);
+        await options.Images.MarkDeployedAsync(response);
         if (!managersAdmit && !request.DryRun)
         {
             await options.Mounts.ReleaseRemovedNodeAsync(cancellationToken);

@@ -8,7 +8,16 @@ namespace SwarmOrleans.Cli.Images;
 /// <summary>Reads the inputs of builds from the checkout, each source once.</summary>
 internal sealed class InputReader
 {
-    private readonly ConcurrentDictionary<InputSource, BuildInputs> _read = [];
+    private readonly ConcurrentDictionary<InputSource, (BuildInputs Inputs, List<string> Empty)> _read = [];
+
+    /// <summary>Whether it has a Git or HTTP context, whose content cannot be compared.</summary>
+    public static bool HasRemoteFiles(ImageBuild build) => PartsOf(build)
+        .SelectMany(part => part.PairsOf("--build-context").Values.Append(part.Context))
+        .Any(context => BuildReader.IsRemote(context) && context.Split(':')[0] is not ("service" or "docker-image"));
+
+    /// <summary>The submodules without files in the contexts of a build that has been read.</summary>
+    public IEnumerable<string> EmptySubmodulesOf(ImageBuild build) =>
+        SourcesOf(build).SelectMany(source => _read.GetValueOrDefault(source).Empty ?? []).Distinct();
 
     /// <summary>The inputs of an image of which only the commit is known; null if that says nothing.</summary>
     public static async Task<BuildInputs?> InferAsync(
@@ -45,8 +54,13 @@ internal sealed class InputReader
         {
             foreach (var source in SourcesOf(build))
             {
-                _read[source] = _read.GetValueOrDefault(source) ?? await source.ReadAsync(cancellationToken);
-                parts.Add(_read[source]);
+                if (!_read.TryGetValue(source, out var read))
+                {
+                    read = await source.ReadAsync(cancellationToken);
+                    _read[source] = read;
+                }
+
+                parts.Add(read.Inputs);
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

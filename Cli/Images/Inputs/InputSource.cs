@@ -57,7 +57,7 @@ internal sealed record InputSource(string Directory, string? OnlyFile, string? I
     public static string Digest(IEnumerable<(string Path, string Hash)> files) =>
         Digest(files.Select(file => $"{file.Path}\0{file.Hash}"));
 
-    public async Task<BuildInputs> ReadAsync(CancellationToken cancellationToken)
+    public async Task<(BuildInputs Inputs, List<string> EmptySubmodules)> ReadAsync(CancellationToken cancellationToken)
     {
         var listing = ListCommittedAsync("HEAD", cancellationToken);
         var edits = GitAsync(["diff", "--name-only", "--no-renames", "--relative", "-z", "HEAD"], cancellationToken);
@@ -66,13 +66,15 @@ internal sealed record InputSource(string Directory, string? OnlyFile, string? I
             : [(OnlyFile, ContextFiles.Hash(new FileInfo(Path.Combine(Directory, OnlyFile))))];
         var committed = await listing;
         var tracked = committed.Select(file => file.Path).ToHashSet();
-        return new BuildInputs
+        var empty = await FindEmptySubmodulesAsync(committed, cancellationToken);
+        var inputs = new BuildInputs
         {
             Files = Digest(files),
             CommittedFiles = Digest(committed),
             UntrackedFiles = Digest(files.Where(file => !tracked.Contains(file.Path))),
-            IsEdited = tracked.Overlaps(await edits) || committed.Exists(IsMissingSubmodule),
+            IsEdited = tracked.Overlaps(await edits) || committed.Exists(IsMissingSubmodule) || empty.Count > 0,
         };
+        return (inputs, empty);
     }
 
     /// <summary>Its files in a commit, with Git's modes and hashes; none if Git does not have that commit.</summary>
@@ -100,8 +102,40 @@ internal sealed record InputSource(string Directory, string? OnlyFile, string? I
 
     // Git does not call that a change.
     private bool IsMissingSubmodule((string Path, string Hash) file) =>
-        file.Hash.StartsWith("160000 ", StringComparison.Ordinal)
-        && !Path.Exists(Path.Combine(Directory, file.Path, ".git"));
+        IsSubmodule(file) && !Path.Exists(Path.Combine(Directory, file.Path, ".git"));
+
+    private static bool IsSubmodule((string Path, string Hash) file) =>
+        file.Hash.StartsWith("160000 ", StringComparison.Ordinal);
+
+    // Their full paths, also within other submodules.
+    private async Task<List<string>> FindEmptySubmodulesAsync(
+        List<(string Path, string Hash)> committed, CancellationToken cancellationToken)
+    {
+        var empty = new List<string>();
+        var pending = new Queue<string>(committed.Where(IsSubmodule).Select(file => file.Path));
+        while (pending.TryDequeue(out var path))
+        {
+            var directory = new DirectoryInfo(Path.Combine(Directory, path));
+            if (!directory.Exists || directory.EnumerateFileSystemInfos().All(entry => entry.Name == ".git"))
+            {
+                empty.Add(Path.TrimEndingDirectorySeparator(directory.FullName));
+            }
+            else if (directory.LinkTarget is null && Path.Exists(Path.Combine(directory.FullName, ".git")))
+            {
+                var ignore = new DockerIgnore(ReadPatterns());
+                var submodule = new InputSource(directory.FullName, OnlyFile: null, IgnoreFile: null);
+                var nested = (await submodule.ListCommittedAsync("HEAD", cancellationToken))
+                    .Where(file => IsSubmodule(file) && file.Path != "./")
+                    .Select(file => $"{path}/{file.Path}");
+                foreach (var inner in nested.Where(inner => !ignore.Excludes(inner)))
+                {
+                    pending.Enqueue(inner);
+                }
+            }
+        }
+
+        return empty;
+    }
 
     // Docker reads UTF-8, whatever a byte order mark says.
     private string ReadPatterns() =>

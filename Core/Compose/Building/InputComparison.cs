@@ -20,6 +20,10 @@ internal static class InputComparison
 {
     public static bool Fits(this InputMatch match) => match is InputMatch.Equal or InputMatch.Uncommitted;
 
+    /// <summary>Whether the image's files were hashed, and are the checkout's. A commit alone proves nothing.</summary>
+    public static bool IsProven(BuildInputs? image, BuildInputs checkout) =>
+        image is { Files.Length: > 0 } && Of(image, checkout) == InputMatch.Equal;
+
     public static InputMatch Of(BuildInputs? image, BuildInputs checkout)
     {
         if (image is null)

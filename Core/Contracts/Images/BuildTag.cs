@@ -12,6 +12,9 @@ public static class BuildTag
     /// <summary>The repository of these tags, which is followed by the image's name in the image store.</summary>
     public const string Prefix = "built.swarm.localhost/";
 
+    /// <summary>The repository of the tags of <see cref="OfOrigin"/>.</summary>
+    public const string OriginRepository = "origin.swarm.localhost/builds";
+
     private const string Building = ":building-";
 
     // A killed client never ends its build.
@@ -34,14 +37,19 @@ public static class BuildTag
         $"{Prefix}{storeName}:{ImageManifest.Abbreviate(imageId)}";
 
     /// <summary>The tag that also hands over one of the image's names.</summary>
-    public static string Of(string storeName, string imageId, string localName)
-    {
-        var name = ImageReference.TryParse(localName)?.Familiar ?? localName;
-        var hash = ImageManifest.Abbreviate(ImageManifest.DigestOf(Encoding.UTF8.GetBytes(name)));
-        return $"{Of(storeName, imageId)}-{hash}";
-    }
+    public static string Of(string storeName, string imageId, string localName) =>
+        $"{Of(storeName, imageId)}-{HashOf(localName)}";
+
+    /// <summary>The tag of the empty image that records the origin of the build with that name.</summary>
+    public static string OfOrigin(string localName) => $"{OriginRepository}:{HashOf(localName)}";
 
     /// <summary>The name in the image store; null if this is another tag.</summary>
     public static string? StoreNameOf(string tag) =>
         tag.StartsWith(Prefix, StringComparison.Ordinal) ? ImageReference.TryParse(tag)?.Repository : null;
+
+    private static string HashOf(string localName)
+    {
+        var name = ImageReference.TryParse(localName)?.Familiar ?? localName;
+        return ImageManifest.Abbreviate(ImageManifest.DigestOf(Encoding.UTF8.GetBytes(name)));
+    }
 }

@@ -33,7 +33,7 @@ public static class ServiceEvents
         if (old is null)
         {
             var rollback = release.RollbackTo > 0 ? $", as a rollback to release {release.RollbackTo}" : "";
-            var commit = release.GitCommit.Length > 0 ? $", from commit {release.GitCommit}" : "";
+            var commit = Orchestration.CommitTexts.ClauseOf(release);
             var start = Of(release, time, $"{title} started{rollback}{commit}", release.Message);
             start.User = release.User;
             yield return start;

@@ -17,11 +17,23 @@ public static class CommitTexts
             .GroupBy(image => image.Value, image => KeyOf(image.Key))
             .Select(services => $"{string.Join(", ", services)} built from {Origin(services.Key)}")
             .ToList();
-        var commit = Abbreviate(release.GitCommit);
+
+        // The checkout's commit would pass for that of the images.
+        var isUnknown = release.ImageCommits.Count > 0 && release.ImageCommits.Values.All(built => built is "");
+        var commit = isUnknown ? "" : Abbreviate(release.GitCommit);
         return others.Count == 0 ? commit : $"{commit} ({string.Join("; ", others)})".TrimStart();
 
         string KeyOf(string name) => name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : name;
     }
+
+    /// <summary>The same as the end of a sentence about the release.</summary>
+    public static string ClauseOf(Release release) => Of(release) switch
+    {
+        "" => "",
+        ['(', ..] images => $" {images}",
+        [.., ')'] both => $", from commit {both}",
+        _ => $", from commit {release.GitCommit}",
+    };
 
     /// <summary>The commit of an image, which may be empty.</summary>
     public static string Origin(string commit) => commit is "" ? "an unknown commit" : Abbreviate(commit);

@@ -1,7 +1,6 @@
 using SwarmOrleans.Cli.Images;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
-using SwarmOrleans.Tests.Unit.Compose;
 using static SwarmOrleans.Tests.Unit.Releases.ReleaseWorld;
 
 namespace SwarmOrleans.Tests.Unit.Releases;
@@ -11,22 +10,29 @@ public sealed class ImageCommitTests
     private readonly ReleaseWorld _world = new();
 
     [Fact]
-    public void Record_IsOnlyThatOfTheBuiltImage_AndOneWithoutInputsStillOpens()
+    public void Record_IsReadBack_AlsoWithoutInputs_AndADamagedOneIsNone()
     {
-        using var directory = new ProjectDirectory();
-        var records = new BuildRecords($"{directory.Root}/builds");
         var record = new BuildRecord("id1", "a1", new() { Files = "f" }) { IsRequested = true, DeployedTo = ["s"] };
-        Assert.Null(records.Find("web", "id1"));
 
-        Assert.Null(records.TryAdd("web", record));
+        var found = BuildRecord.Parse(record.ToFields())!;
 
-        var found = records.Find("web", "id1")!;
         Assert.Equal(record.DeployedTo, found.DeployedTo);
         Assert.Equal(record, found with { DeployedTo = record.DeployedTo });
-        Assert.Null(records.Find("web", "id2"));
+        Assert.Equal("b2", BuildRecord.Parse(["b2", "id2"])?.Commit);
+        Assert.Null(BuildRecord.Parse(["a1", "?", "True", "id1"]));
+        Assert.Null(BuildRecord.Parse(["a1", "////", "True", "id1"]));
+    }
 
-        File.WriteAllLines(Directory.GetFiles($"{directory.Root}/builds")[0], ["b2", "id2"]);
-        Assert.Equal("b2", records.Find("web", "id2")?.Commit);
+    [Theory]
+    [InlineData("a1", "a1", ", from commit a1")]
+    [InlineData("b2", "a1 (web built from b2)", ", from commit a1 (web built from b2)")]
+    [InlineData("", "(web built from an unknown commit)", " (web built from an unknown commit)")]
+    public async Task HistoryAndTimeline_NameNoCommitForAnUnknownImage(string built, string history, string timeline)
+    {
+        await DeployAsync("a1", built, Spec("web", "good:1"));
+
+        Assert.Equal(history, CommitTexts.Of(_world.History[0]));
+        Assert.Equal(timeline, CommitTexts.ClauseOf(_world.History[0]));
     }
 
     [Fact]

@@ -50,6 +50,27 @@ internal sealed partial class BuildSelection(
         return source;
     }
 
+    /// <summary>For <c>--build-changed</c>: only images that are known to have the checkout's inputs count.</summary>
+    public async Task<ImageSource> SelectProvenAsync(CancellationToken cancellationToken)
+    {
+        if (InputReader.HasRemoteFiles(build))
+        {
+            return ImageSource.Build;
+        }
+
+        await FindLocalAsync(cancellationToken);
+        var local = MatchOf(Local?.Inputs);
+        var choice = new ImageChoice(MatchOf(Deployed?.Inputs), local)
+        {
+            IsRequested = local is not null && IsRequested(Local),
+        };
+        var source = choice.Decide();
+        Explain(choice, source);
+        return source;
+
+        InputMatch? MatchOf(BuildInputs? image) => InputComparison.IsProven(image, checkout) ? InputMatch.Equal : null;
+    }
+
     private bool HasSources() => InputSource.Of(build).All(source => source.Exists);
 
     private bool IsOutdated(ImageChoice choice) =>
@@ -72,7 +93,7 @@ internal sealed partial class BuildSelection(
             return;
         }
 
-        var record = builds.Find(build.Image, image.Id);
+        var record = await BuildRecords.FindAsync(build.Image, image.Id, cancellationToken);
         var platform = builds.PlatformOf(build);
         if (await LocalDocker.FindAsync(image.Id, platform, cancellationToken) is not null)
         {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Images;
@@ -9,12 +10,11 @@ namespace SwarmOrleans.Cli.Commands.Projects;
 /// <summary>Builds a project's images for a swarm's nodes, and records what each was built from.</summary>
 internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nodes)
 {
-    private readonly BuildRecords _records = BuildRecords.OfUser();
+    private readonly ConcurrentDictionary<string, bool> _emptySubmodules = [];
     private readonly SemaphoreSlim _parents = new(1);
     private ImageBuilder? _builder;
     private bool _isConcurrent;
-
-    public InputReader Inputs { get; private set; } = new();
+    private InputReader _inputs = new();
 
     /// <summary>Null for the local engine's.</summary>
     public string? PlatformOf(ImageBuild build)
@@ -23,11 +23,24 @@ internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nod
         return build.Platform ?? (string.IsNullOrEmpty(chosen) ? BuildPlatform.Of(nodes) : chosen);
     }
 
-    public BuildRecord? Find(string image, string id) => _records.Find(image, id);
-
-    public void Save(string image, BuildRecord record)
+    /// <summary>Reads the inputs that the checkout has, and warns once of each empty submodule.</summary>
+    public async Task<BuildInputs> ReadInputsAsync(ImageBuild build, CancellationToken cancellationToken)
     {
-        if (_records.TryAdd(image, record) is { } error)
+        var reader = _inputs;
+        var inputs = await reader.ReadAsync(build, cancellationToken);
+        foreach (var path in reader.EmptySubmodulesOf(build).Where(path => _emptySubmodules.TryAdd(path, true)))
+        {
+            var warning = $"the submodule {Path.GetRelativePath(".", path)} in the build context of {build.Service} is "
+                + "empty, so a build lacks its files; run \"git submodule update --init --recursive\"";
+            StackReport.Warn(globals, [warning]);
+        }
+
+        return inputs;
+    }
+
+    public async Task SaveAsync(string image, BuildRecord record, CancellationToken cancellationToken)
+    {
+        if (await BuildRecords.TryAddAsync(image, record, cancellationToken) is { } error)
         {
             var effect = record.IsRequested ? ", so \"up\" deploys it only with --no-build" : "";
             StackReport.Warn(globals, [$"cannot record the build of image {image}{effect}: {error}"]);
@@ -83,30 +96,36 @@ internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nod
     private async Task<bool> IsCurrentAsync(ImageBuild build, CancellationToken cancellationToken)
     {
         var id = await LocalDocker.FindAsync(build.Image, PlatformOf(build), cancellationToken);
-        var built = id is null ? null : Find(build.Image, id)?.Inputs;
-        return InputComparison.Of(built, await Inputs.ReadAsync(build, cancellationToken)) == InputMatch.Equal;
+        var built = id is null ? null : await BuildRecords.FindAsync(build.Image, id, cancellationToken);
+        return InputComparison.IsProven(built?.Inputs, await ReadInputsAsync(build, cancellationToken));
     }
 
     private async Task<BuildRecord> BuildAloneAsync(
         ImageBuild build, IReadOnlyList<string>? flags, CancellationToken cancellationToken)
     {
         var commit = await GitCommit.FindAsync(build.Context, cancellationToken);
-        var before = await Inputs.ReadAsync(build, cancellationToken);
+        var before = await ReadInputsAsync(build, cancellationToken);
         var complete = BuildPlatform.WithDefault(build, PlatformOf(build)).With(flags ?? []);
         var id = await _builder!.BuildAsync(complete, _isConcurrent, cancellationToken);
 
         // Of a file that has changed meanwhile, the builder may have read either version.
         var reader = new InputReader();
         var after = await reader.ReadAsync(build, cancellationToken);
-        Inputs = reader;
+        _inputs = reader;
         if (after.Files != before.Files)
         {
             before.Files = "";
             before.IsEdited |= after.IsEdited || after.CommittedFiles != before.CommittedFiles;
         }
 
+        // Git calls a checkout clean that lacks a submodule.
+        if (before.IsEdited && commit.Length > 0 && commit == before.Commit)
+        {
+            commit += "-dirty";
+        }
+
         var record = new BuildRecord(id, commit, before) { IsRequested = flags is not null };
-        Save(build.Image, record);
+        await SaveAsync(build.Image, record, cancellationToken);
         return record;
     }
 

@@ -137,8 +137,8 @@ internal sealed class LocalOnlyImages(
     private async Task<bool> MayPushAsync(
         ImageReference reference, LocalImage local, CancellationToken cancellationToken)
     {
-        // The containerd image store gives every image a digest, so only the registry can tell.
-        if (local.HasDigestIn(reference) && !await LocalDocker.HasContainerdStoreAsync(cancellationToken))
+        // Other image stores give every image a digest, so only the registry can tell.
+        if (local.HasDigestIn(reference) && await LocalDocker.HasClassicStoreAsync(cancellationToken))
         {
             return false;
         }

@@ -26,6 +26,8 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
 
     public bool Rebuilds { get; init; }
 
+    public bool BuildsChanged { get; init; }
+
     public bool NeverBuilds { get; init; }
 
     public bool PushesLocalImages { get; init; } = true;
@@ -75,12 +77,12 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
             }
         }
 
-        await DropMisleadingCommitAsync(request.Note, cancellationToken);
         if (PushesLocalImages && Pull != PullPolicy.Always)
         {
             await PinLocalImagesAsync(specs.FindAll(IsFromRegistry), request, deployed, cancellationToken);
         }
 
+        await DropMisleadingCommitAsync(request.Note, cancellationToken);
         if (Pull is { } pull)
         {
             var registries = new RegistryImages(globals, result, request.Name);
@@ -89,14 +91,16 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
     }
 
     /// <summary>A build of <c>compose build</c> goes to a service once, so that it never undoes a later one.</summary>
-    public void MarkDeployed(DeployStackResponse response)
+    public async Task MarkDeployedAsync(DeployStackResponse response)
     {
+        // Not cancelled: the deployment is stored.
         foreach (var (image, record, reference) in _requested)
         {
             var users = StackDeployment.ServicesOf(response).Where(c => c.NewSpec.Task.Container.Image == reference);
-            if (_builds!.Find(image, record.Id) is { } stored)
+            if (await BuildRecords.FindAsync(image, record.Id, CancellationToken.None) is { } stored)
             {
-                _builds.Save(image, stored with { DeployedTo = [.. stored.DeployedTo.Union(users.Select(c => c.Id))] });
+                var marked = stored with { DeployedTo = [.. stored.DeployedTo.Union(users.Select(c => c.Id))] };
+                await _builds!.SaveAsync(image, marked, CancellationToken.None);
             }
         }
     }
@@ -140,6 +144,11 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         var finder = new LocalOnlyImages(globals, result, request, deployed) { Pull = Pull };
         foreach (var image in await finder.FindAsync(specs, cancellationToken))
         {
+            foreach (var spec in image.Users.Where(spec => !ReferenceEquals(spec, request.OneOffService)))
+            {
+                request.Note.ImageCommits[spec.Annotations.Name] = "";
+            }
+
             if (image.Id is null)
             {
                 Pin(image.Users, image.Target.ToString());
@@ -176,6 +185,7 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         CancellationToken cancellationToken)
     {
         _builds ??= new LocalBuilds(globals, await NodesAsync(cancellationToken));
+        var checkout = await _builds.ReadInputsAsync(build, cancellationToken);
         if (build.MustBuild(Rebuilds))
         {
             _pending.Add(build, null);
@@ -183,13 +193,15 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         }
 
         var platform = _builds.PlatformOf(build);
-        var checkout = await _builds.Inputs.ReadAsync(build, cancellationToken);
         var selection = new BuildSelection(globals, new ImagePusher(globals, result), _builds, build, checkout)
         {
             Users = users,
             Deployed = await running.FindAsync(users, build.Target, platform, cancellationToken),
         };
-        switch (await selection.SelectAsync(NeverBuilds, isDryRun, cancellationToken))
+        var source = BuildsChanged
+            ? await selection.SelectProvenAsync(cancellationToken)
+            : await selection.SelectAsync(NeverBuilds, isDryRun, cancellationToken);
+        switch (source)
         {
             case ImageSource.Deployed:
                 // Edits that were deployed may have been committed since.

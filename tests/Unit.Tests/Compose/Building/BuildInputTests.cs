@@ -44,6 +44,7 @@ public sealed class BuildInputTests : IDisposable
         var built = await ReadAfterAsync(before);
 
         Assert.Equal(match, InputComparison.Of(built, await ReadAfterAsync(after)).ToString());
+        Assert.Equal(match == "Equal", InputComparison.IsProven(built, await ReadAfterAsync("")));
     }
 
     [Theory]
@@ -59,6 +60,7 @@ public sealed class BuildInputTests : IDisposable
         var built = await InputReader.InferAsync(Web(), first.Commit, checkout, TestContext.Current.CancellationToken);
 
         Assert.Equal(fits, InputComparison.Of(built, checkout).Fits());
+        Assert.False(InputComparison.IsProven(built, checkout));
     }
 
     [Fact]
@@ -71,6 +73,38 @@ public sealed class BuildInputTests : IDisposable
 
         Assert.Equal(InputMatch.OtherFiles, InputComparison.Of(built, checkout));
         Assert.Equal(InputMatch.Uncommitted, InputComparison.Of(checkout, built));
+    }
+
+    [Theory]
+    [InlineData("web/sub", "", "")]
+    [InlineData("web/sub", "rm -rf web/sub/.git", "")]
+    [InlineData("web/sub", "rm -rf web/sub; mkdir web/sub", "web/sub")]
+    [InlineData("web/sub", "rm -rf web/sub", "web/sub")]
+    [InlineData("web/sub", "cd web/sub; git clone -q . in; COMMIT; rm -rf in; mkdir in", "web/sub/in")]
+    [InlineData("web/sub.log", "rm -rf web/sub.log", "")]
+    [InlineData("outside", "rm -rf outside", "")]
+    [InlineData("lib", "rm -rf lib; mkdir lib", "lib")]
+    public async Task EmptySubmodule_IsFoundOnlyInAContext(string submodule, string change, string empty)
+    {
+        await CreateAsync();
+        await ReadAfterAsync($"exec 2> /dev/null; git rm -qr --ignore-unmatch {submodule}; "
+            + $"git clone -q . {submodule}; COMMIT; {change}");
+        var reader = new InputReader();
+
+        await reader.ReadAsync(Web(), TestContext.Current.CancellationToken);
+
+        Assert.Equal(empty is "" ? [] : [$"{_directory.Root}/{empty}"], reader.EmptySubmodulesOf(Web()));
+    }
+
+    [Theory]
+    [InlineData("context: 'https://git.invalid/web.git'", true)]
+    [InlineData("additional_contexts: {a: 'git@git.invalid:web'}", true)]
+    [InlineData("additional_contexts: {a: 'docker-image://base'}", false)]
+    public void RemoteContext_CannotBeCompared(string keys, bool isRemote)
+    {
+        var builds = _directory.Read($"services:\n  web:\n    build: {{{keys}}}").Builds;
+
+        Assert.Equal(isRemote, InputReader.HasRemoteFiles(Assert.Single(builds)));
     }
 
     [Theory]
