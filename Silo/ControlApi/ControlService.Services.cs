@@ -1,7 +1,6 @@
 using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
-using SwarmOrleans.Orchestration;
 
 namespace SwarmOrleans.Silo.ControlApi;
 
@@ -12,20 +11,11 @@ public sealed partial class ControlService
     public override Task<CreateServiceResponse> CreateService(CreateServiceRequest request, ServerCallContext context) =>
         AnswerAsync(async () =>
         {
-            var before = services.Current;
             var (service, warnings) = await services.AdmitAsync(request, context.CancellationToken);
             return new CreateServiceResponse
             {
                 Service = service,
-                Warnings =
-                {
-                    warnings,
-                    SpecWarnings.Of(service.Spec),
-                    LabelWarnings.Of(services.Current, service.Spec),
-                    RouteQueries.WarningsOf(before, service.Spec),
-                    VolumeWarnings.OfService(before, service),
-                    await ConfirmProtectionAsync(service, context),
-                },
+                Warnings = { warnings, await ConfirmProtectionAsync(service, context) },
             };
         });
 
@@ -53,33 +43,17 @@ public sealed partial class ControlService
             return new UpdateServiceResponse { RebalancePlan = await rollouts.PlanRebalanceAsync(request.ServiceId, context.CancellationToken) };
         }
 
-        var before = services.Current;
         if (ServiceRollouts.Concerns(request))
         {
-            var changed = await rollouts.ChangeAsync(request, context.CancellationToken);
-            return new UpdateServiceResponse { Service = changed, Warnings = { VolumeWarnings.OfService(before, changed) } };
+            var changed = await rollouts.AdmitAsync(request, context.CancellationToken);
+            return new UpdateServiceResponse { Service = changed.Service, Warnings = { changed.Warnings } };
         }
 
         var (service, warnings) = await services.AdmitAsync(request, context.CancellationToken);
-        string[] access = DockerSocketMount.IsNewAccess(service.PreviousSpec, service.Spec) ? [DockerSocketMount.Notice] : [];
-        string[] scale = request is { KeepSettings: true, RollbackTo: 0, Rollback: 0 }
-            && !Equals(request.Spec.Replicated, service.Spec.Replicated)
-            ? [$"replicas: ignored, because the service is autoscaled; it has {service.Spec.Replicated.Replicas}"]
-            : [];
         return new UpdateServiceResponse
         {
             Service = service,
-            Warnings =
-            {
-                warnings,
-                SpecWarnings.Of(service.Spec),
-                LabelWarnings.Of(before, service.Spec),
-                RouteQueries.WarningsOf(before, service.Spec),
-                access,
-                scale,
-                VolumeWarnings.OfService(before, service),
-                await ConfirmProtectionAsync(service, context),
-            },
+            Warnings = { warnings, await ConfirmProtectionAsync(service, context) },
         };
     });
 

@@ -42,12 +42,10 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
             warnings.AddRange(await StoreImagesAsync(request, context.CancellationToken));
         }
 
-        var before = stacks.Current;
         var deployed = request.DryRun
             ? await planner.PlanAsync(stacks, request, context.CancellationToken)
             : await stacks.ReleaseAsync(request, context.CancellationToken);
         var changes = deployed.Changes;
-        var dangers = deployed.Warnings;
         if (Protection is not null && !request.DryRun)
         {
             var ids = changes.Select(change => change.Id).ToList();
@@ -59,7 +57,7 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
             Changes = { changes },
             Release = deployed.Release,
             StartedServices = { deployed.Started },
-            Warnings = { dangers, VolumeWarnings.OfStack(before, changes), warnings, stacks.WarningsOf(changes) },
+            Warnings = { deployed.Warnings, warnings },
             ImageLookups = { pinned.Lookups },
             OneOffService = stacks.OneOffServiceOf(request),
         };

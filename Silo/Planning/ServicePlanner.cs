@@ -79,7 +79,9 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
                 {
                     // Each service begins at the same time; what the ones before it have taken is no longer free.
                     clock.Restart();
+                    var before = trial.Current;
                     var plan = await RunAsync(trial, clock, service, bounds, cancellationToken);
+                    plan.Warnings.AddRange(VolumeWarnings.OfPlan(before, trial.Current, service));
                     plan.Warnings.AddRange(warnings[service.Id]);
                     response.Plans.Add(plan);
                     if (plan.CutShort.Length > 0)
@@ -156,7 +158,7 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
 
     private async Task<ServicePlan> RunAsync(TrialStore trial, PlanClock clock, Service service, PlanBounds bounds, CancellationToken cancellationToken)
     {
-        var (start, before) = (clock.GetUtcNow(), trial.Current);
+        var start = clock.GetUtcNow();
         var isCut = await CutAsync(trial, service, bounds.MaxTasks, cancellationToken);
         await using var run = new PlanRun(trial, clock, ids, service.Id, bounds);
         await run.RunAsync(cancellationToken);
@@ -164,7 +166,6 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
         {
             Service = service,
             CutShort = isCut && run.CutShort.Length == 0 ? bounds.TooManyTasks() : run.CutShort,
-            Warnings = { VolumeWarnings.OfPlan(before, trial.Current, service) },
         };
         if (trial.Current.Find<Service>(service.Id)?.Rollout is { Warning.Length: > 0 } rollout)
         {

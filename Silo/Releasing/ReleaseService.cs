@@ -1,6 +1,5 @@
 using Grpc.Core;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Planning;
@@ -9,8 +8,7 @@ using SwarmOrleans.Silo.Rpc;
 namespace SwarmOrleans.Silo.Releasing;
 
 /// <summary>Releases over gRPC.</summary>
-public sealed class ReleaseService(
-    StackReleases releases, StackDeployments stacks, ServicePlanner planner, ProtectionCheck? protection = null)
+public sealed class ReleaseService(StackReleases releases, ServicePlanner planner, ProtectionCheck? protection = null)
     : ReleaseControl.ReleaseControlBase
 {
     /// <inheritdoc />
@@ -47,18 +45,12 @@ public sealed class ReleaseService(
             Changes = { result.Changes },
             Release = result.Release,
             RollbackTo = rollback.Target.Number,
-            Warnings = { VolumeWarnings.OfStack(rollback.View, result.Changes), stacks.WarningsOf(result.Changes) },
+            Warnings = { result.Warnings },
         };
-        response.Warnings.AddRange(result.Warnings);
         if (protection is not null && !request.DryRun)
         {
             var ids = result.Changes.Select(change => change.Id).ToList();
             response.Warnings.AddRange(await protection.ConfirmAsync(ids, cancellationToken, result.Release?.Id));
-        }
-
-        if (rollback.Target.Outcome != Release.Types.Outcome.Succeeded)
-        {
-            response.Warnings.Add($"release {rollback.Target.Number} has not succeeded");
         }
 
         return response;

@@ -65,7 +65,9 @@ internal static class StackReport
                 output.WriteLine($"  {change.Note}");
             }
 
-            if (DockerSocketMount.IsNewAccess(change.OldSpec, change.NewSpec))
+            // Managers warn only of an update, and older ones not at all.
+            if (DockerSocketMount.IsNewAccess(change.OldSpec, change.NewSpec)
+                && !response.Warnings.Contains($"service {change.Name}: {DockerSocketMount.Notice}"))
             {
                 output.WriteLine($"  new access: {DockerSocketMount.Notice}");
             }

@@ -16,12 +16,17 @@ internal sealed record Proposal(StoreView View, ChangeIntent Intent, IReadOnlyLi
     /// <summary>The request, if the change is to a whole stack.</summary>
     public DeployStackRequest? Deployment { get; init; }
 
+    /// <summary>The request, if it updates one service or rolls it back.</summary>
+    public UpdateServiceRequest? Update { get; init; }
+
     /// <summary>The release that the rollback of a stack restores.</summary>
     public Release? RollbackTo { get; init; }
 
     public string User { get; } = UserCall.UserName;
 
     public bool IsByDeployer { get; } = UserCall.Deployer is not null;
+
+    public IReadOnlyList<string> DeployerStacks { get; } = UserCall.Deployer?.Stacks ?? [];
 
     /// <summary>Where the search for a free port begins; null for a place that depends on the service.</summary>
     public PortCursor? Cursor { get; init; }
@@ -38,6 +43,19 @@ internal sealed record Proposal(StoreView View, ChangeIntent Intent, IReadOnlyLi
     /// <summary>Those of them that exist, as they are and as they will be.</summary>
     public IEnumerable<(Service Stored, Service Next)> Updated =>
         Written.Where(service => service.Stored is not null).Select(service => (service.Stored!, service.Next));
+
+    /// <summary>The services that get a spec, and those that a deployment asks for as they are.</summary>
+    public IEnumerable<Service> Requested
+    {
+        get
+        {
+            var unchanged = (Deployment?.Services ?? [])
+                .Select(spec => View.FindByName<Service>(spec.Annotations.Name))
+                .OfType<Service>()
+                .ExceptBy(Changed.Select(service => service.Next.Id), service => service.Id);
+            return Written.Select(service => service.Next).Concat(unchanged);
+        }
+    }
 
     public IEnumerable<Service> Removed =>
         Changed.Where(service => service.Next.PendingDelete).Select(service => service.Stored!);

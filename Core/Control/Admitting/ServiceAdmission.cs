@@ -6,8 +6,11 @@ namespace SwarmOrleans.Control;
 /// <summary>The one step between a user's change of services and its transaction (ADM-1). Pure.</summary>
 internal static class ServiceAdmission
 {
-    // A rule amends the services, adds writes or conditions, warns, or throws.
-    private static readonly Action<Proposal, Admitted>[] Rules =
+    /// <summary>For tests: runs each rule of the current call, to see whether it acts.</summary>
+    public static readonly AsyncLocal<Action<Action<Proposal, Admitted>, Proposal, Admitted>?> Observer = new();
+
+    /// <summary>A rule amends the services, adds writes or conditions, warns, or throws.</summary>
+    public static readonly IReadOnlyList<Action<Proposal, Admitted>> Rules =
     [
         OrderRule.Apply,
 
@@ -44,6 +47,8 @@ internal static class ServiceAdmission
         WorkingTaskRules.RequireRestartable,
         WorkingTaskRules.WarnOfWait,
         RolledBackScaleRule.Apply,
+        FailedRevisionRule.WarnOfDetour,
+        FailedRevisionRule.WarnOfRelease,
         DatabaseRules.RequireKeptData,
         DatabaseRules.RequireOneServerPerShare,
         DataRules.WarnOfInterruptions,
@@ -54,15 +59,35 @@ internal static class ServiceAdmission
         ProtectionWarnings.WarnOfBypasses,
         StackEnvironments.Warn,
         AppHostLabels.WarnOfOlderNodes,
+        VolumeWarnings.Warn,
+        ProjectWarnings.Warn,
+        Releases.MovedRoutes.Warn,
+
+        // These warn of settings that do not do what they seem to.
+        SettingWarningRules.WarnOfPolicies,
+        SettingWarningRules.WarnOfLabels,
+        SettingWarningRules.WarnOfRoutes,
+        SettingWarningRules.WarnOfHostAccess,
+        SettingWarningRules.WarnOfSwarmAccess,
+        SettingWarningRules.WarnOfIgnoredReplicas,
+        OptionWarnings.Warn,
     ];
 
     /// <exception cref="UseCaseException">A rule refuses it.</exception>
     public static Admitted Admit(Proposal proposal)
     {
         var admitted = new Admitted(new StoreTransaction(), []);
+        var observer = Observer.Value;
         foreach (var rule in Rules)
         {
-            rule(proposal, admitted);
+            if (observer is null)
+            {
+                rule(proposal, admitted);
+            }
+            else
+            {
+                observer(rule, proposal, admitted);
+            }
         }
 
         foreach (var (stored, next) in proposal.Services)

@@ -19,6 +19,7 @@ internal static class UpdateProposals
         next.Rollout = ServiceChange.RolloutOf(stored, next, request);
         return new Proposal(view, IntentOf(request, stored.Spec, next.Spec), [new(stored, next.Clone())])
         {
+            Update = request,
             Client = request switch
             {
                 { KeepSettings: true } => ClientKind.DockerApi,

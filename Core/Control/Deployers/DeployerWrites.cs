@@ -67,11 +67,15 @@ internal static class DeployerWrites
     }
 
     // The request chooses among the deployer's stacks once. Afterwards only the stored owner counts.
+    /// <summary>The one of a deployer's stacks that will own a new object; null for none.</summary>
+    public static string? OwnerOfNew(IReadOnlyList<string> stacks, Annotations annotations) =>
+        StackPatterns.StacksOfName(stacks, annotations.Name)
+            .MaxBy(stack => (StackLabels.IsManagedBy(stack, annotations), stack.Length));
+
     private static string AssignOwner(DeployerScope scope, IStoreObject item)
     {
         var annotations = Ownership.AnnotationsOf(item) ?? throw scope.NotOwned(item.KindAndName());
-        var owner = StackPatterns.StacksOfName(scope.Stacks, annotations.Name)
-            .MaxBy(stack => (StackLabels.IsManagedBy(stack, annotations), stack.Length))
+        var owner = OwnerOfNew(scope.Stacks, annotations)
             ?? throw UseCaseException.Denied($"the name of {item.KindAndName()} must begin with {string.Join(" or ", scope.Stacks.Select(s => StackNames.Scoped(s, "")))}");
         Ownership.Assign(item, owner);
         return owner;

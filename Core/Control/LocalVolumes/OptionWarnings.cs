@@ -14,10 +14,8 @@ internal static class OptionWarnings
     private const int MaxNodes = 5;
 
     /// <summary>For all services of a deployment, changed or not.</summary>
-    public static IEnumerable<string> Of(StoreView view, IEnumerable<StackChange> changes) => changes
-        .Where(change => change.NewSpec is not null)
-        .SelectMany(change => Of(view, new Service { Id = change.Id, Spec = change.NewSpec }))
-        .Distinct();
+    public static void Warn(Proposal proposal, Admitted admitted) =>
+        admitted.Warnings.AddRange(proposal.Requested.SelectMany(service => Of(proposal.View, service)).Distinct());
 
     /// <summary>The options of a mount's volume, for messages.</summary>
     public static string Describe(Mount mount) => Describe(OptionsOf(mount));

@@ -44,11 +44,6 @@ public static class VolumeWarnings
             .. Predict(view, service, keepsOldTask ? [] : slots, InputOf(view).Without(stopping))];
     }
 
-    /// <summary>Warnings for a stack deployment or its dry run.</summary>
-    public static IEnumerable<string> OfStack(StoreView view, IEnumerable<StackChange> changes) => changes
-        .Where(c => c is { NewSpec: not null, Action: StackChange.Types.Action.Create or StackChange.Types.Action.Update })
-        .SelectMany(c => c.Plan?.Warnings ?? OfService(view, AsDeployed(c))).Distinct();
-
     /// <summary>Warnings for an updated node, such as a drained one.</summary>
     public static IReadOnlyList<string> OfNode(StoreView view, Node node)
     {
@@ -68,7 +63,7 @@ public static class VolumeWarnings
         return node.Spec.Availability == NodeSpec.Types.Availability.Pause ? warnings.ConvertAll(w => $"if it is replaced while the node is paused, {w}") : warnings;
     }
 
-    /// <summary>The warnings of a dry run, from the trial store before and after it.</summary>
+    /// <summary>The warnings of a drain's dry run, from the trial store before and after it.</summary>
     public static IEnumerable<string> OfPlan(StoreView before, StoreView after, Service service)
     {
         ArgumentNullException.ThrowIfNull(after);
@@ -78,6 +73,16 @@ public static class VolumeWarnings
         var isPinned = VolumeDemand.PolicyOf(service.Spec.Task, after.Cluster) != VolumeAffinity.None;
         return left.Select(c => c.Warning).Concat(waiting).Order(StringComparer.Ordinal).Take(MaxSlots).Concat(isPinned ? TwoWriters(service.Spec) : [])
             .Concat(CanaryWriters(service.Spec));
+    }
+
+    internal static void Warn(Proposal proposal, Admitted admitted)
+    {
+        // The view still has the claims that this change moves to the successor of a removed node.
+        var moved = admitted.Transaction.Objects.Select(write => write.Item).OfType<VolumeClaim>().ToList();
+        var running = proposal.Services
+            .Where(service => service.Next is { PendingDelete: false, SkippedRun: null })
+            .Where(service => !moved.Exists(claim => claim.Service == service.Name));
+        admitted.Warnings.AddRange(running.SelectMany(service => OfService(proposal.View, service.Next)).Distinct());
     }
 
     /// <summary>Whether the slot's next task would wait for a node that has its data, and not only briefly.</summary>
@@ -97,9 +102,6 @@ public static class VolumeWarnings
 
     // Placement filters do not depend on the time.
     internal static ExplainInput InputOf(StoreView view) => Explanations.InputOf(view, DateTimeOffset.UnixEpoch);
-
-    private static Service AsDeployed(StackChange change) =>
-        new() { Id = change.Id, Spec = change.NewSpec, KeepsWorkingTasks = true };
 
     private static IEnumerable<string> TwoWriters(ServiceSpec spec) =>
         from order in new[] { (Field: "update", spec.Update?.Order), (Field: "rollback", spec.Rollback?.Order) }

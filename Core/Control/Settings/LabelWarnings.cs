@@ -13,16 +13,13 @@ public static class LabelWarnings
     // compose up puts this on containers itself.
     private const string SourcesChanged = Prefix + "sources-changed";
 
-    /// <summary>The warnings for the services that a deployment creates or updates.</summary>
-    public static IEnumerable<string> Of(StoreView view, IEnumerable<StackChange> changes) =>
-        changes.Select(change => change.NewSpec).OfType<ServiceSpec>().SelectMany(spec => Of(view, spec));
-
-    /// <summary>The warnings for one service.</summary>
-    public static IEnumerable<string> Of(StoreView view, ServiceSpec spec)
+    /// <summary>The warnings for one service. A deployer's new service will have <paramref name="owner"/>.</summary>
+    public static IEnumerable<string> Of(StoreView view, ServiceSpec spec, string owner = "")
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(spec);
-        return Misplaced(spec).Concat(OfBackups(view, spec)).Select(text => $"service {spec.Annotations.Name}: {text}");
+        return Misplaced(spec).Concat(OfBackups(view, spec, owner))
+            .Select(text => $"service {spec.Annotations.Name}: {text}");
     }
 
     private static IEnumerable<string> Misplaced(ServiceSpec spec)
@@ -53,7 +50,7 @@ public static class LabelWarnings
         }
     }
 
-    private static IEnumerable<string> OfBackups(StoreView view, ServiceSpec spec)
+    private static IEnumerable<string> OfBackups(StoreView view, ServiceSpec spec, string owner)
     {
         const string Label = BackupNames.ModeLabel;
         if (!NodeCapabilities.OffsiteBackups.IsUsedBy(spec))
@@ -80,10 +77,10 @@ public static class LabelWarnings
                 + $"as in \"{bind.Target}=command\"";
         }
 
-        var service = view.FindByName<Service>(spec.Annotations.Name);
+        var service = view.FindByName<Service>(spec.Annotations.Name) ?? new Service { Owner = owner };
         foreach (var volume in BackupLabels.VolumesOf(spec).Select(mount => mount.Source).Distinct())
         {
-            if (service is not null && MountUser.IsGuestOf(view, service, volume))
+            if (MountUser.IsGuestOf(view, service, volume))
             {
                 yield return $"its backup labels do not apply to volume {volume}, which its stack does not own";
             }

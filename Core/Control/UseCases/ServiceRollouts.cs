@@ -33,7 +33,12 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
     /// no update is in progress or paused;
     /// or its tasks never move.
     /// </exception>
-    public async Task<Service> ChangeAsync(UpdateServiceRequest request, CancellationToken cancellationToken)
+    public async Task<Service> ChangeAsync(UpdateServiceRequest request, CancellationToken cancellationToken) =>
+        (await AdmitAsync(request, cancellationToken)).Service;
+
+    /// <summary>As <see cref="ChangeAsync"/>, with the warnings.</summary>
+    /// <exception cref="UseCaseException">It is refused.</exception>
+    public async Task<AdmittedService> AdmitAsync(UpdateServiceRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
         if (request.ServiceVersion is null)
@@ -41,7 +46,7 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
             throw UseCaseException.Invalid("service_version is required");
         }
 
-        return (await store.AdmitAsync(await store.ViewAsync(cancellationToken), Propose, cancellationToken)).Service;
+        return await store.AdmitAsync(await store.ViewAsync(cancellationToken), Propose, cancellationToken);
 
         Proposal Propose(StoreView view)
         {

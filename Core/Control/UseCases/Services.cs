@@ -101,11 +101,8 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
         }
 
         var first = await store.ViewAsync(cancellationToken);
-        var admitted = await store.AdmitAsync(
+        return await store.AdmitAsync(
             first, view => Complete(UpdateProposals.Of(view, request, Now())), cancellationToken);
-        return UpdateProposals.DetourOf(first, request) is { } detour
-            ? admitted with { Warnings = [detour.Message, .. admitted.Warnings] }
-            : admitted;
     }
 
     /// <summary>

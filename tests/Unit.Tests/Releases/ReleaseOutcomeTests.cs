@@ -237,7 +237,7 @@ public sealed class ReleaseOutcomeTests
         await _world.DeployAsync(Routed("good:1"));
         var renamed = Routed("good:1");
         renamed.Annotations.Name = "shop_app";
-        var warnings = _world.Deployments.WarningsOf((await _world.StartAsync(renamed)).Changes);
+        var warnings = (await _world.StartAsync(renamed)).Warnings;
         Assert.Contains(
             "route shop.internal moves to the new service shop_app, and is down until that is ready", warnings);
     }

@@ -208,7 +208,7 @@ public abstract class MonitoredTest : IManagerHealth
             new ExplainerService(explanations, planner),
             new AssessmentService(explanations),
             new StackService(deployments, new StackRemovals(Store), planner),
-            new ReleaseService(new StackReleases(Store, _ids, time), deployments, planner),
+            new ReleaseService(new StackReleases(Store, _ids, time), planner),
             new IngressService(Store, new IngressSettings(Store, time), new ProxyStatuses(Store, Machines, time)),
             new LifecycleService(new ServiceCommandWrites(Store)),
             new LoginService(new UserLogins(Store, time)),

@@ -61,9 +61,7 @@ public abstract class ConsoleWorld : IAsyncLifetime
             World.Services, World.Rollouts, World.Tasks, World.Nodes, World.Clusters, World.Networks, World.Secrets, World.Configs, World.Volumes,
             World.Extensions, World.Resources);
         var ids = new RandomIdSource(new Random(6));
-        var releases = new ReleaseService(
-            new StackReleases(World.Store, ids, World.Time),
-            new StackDeployments(World.Store, ids, World.Time), _planner);
+        var releases = new ReleaseService(new StackReleases(World.Store, ids, World.Time), _planner);
         var manager = new LoopbackInvoker(
             new AccessService(Tokens),
             Recorded.ServiceEvents,

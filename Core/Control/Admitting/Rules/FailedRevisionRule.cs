@@ -22,4 +22,20 @@ internal static class FailedRevisionRule
                 + $"\"swarmctl service rollback {service.Name}\" skips such revisions");
         }
     }
+
+    public static void WarnOfDetour(Proposal proposal, Admitted admitted)
+    {
+        if (proposal.Update is { } request && UpdateProposals.DetourOf(proposal.View, request) is { } detour)
+        {
+            admitted.Warnings.Insert(0, detour.Message);
+        }
+    }
+
+    public static void WarnOfRelease(Proposal proposal, Admitted admitted)
+    {
+        if (proposal.RollbackTo is { Outcome: not Release.Types.Outcome.Succeeded } target)
+        {
+            admitted.Warnings.Add($"release {target.Number} has not succeeded");
+        }
+    }
 }

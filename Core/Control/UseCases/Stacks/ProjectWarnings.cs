@@ -2,7 +2,6 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Constraints;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
-using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
 
 namespace SwarmOrleans.Control;
 
@@ -11,18 +10,23 @@ internal static class ProjectWarnings
 {
     private const int MaxNames = 5;
 
-    /// <summary>The warnings for a deployment or its dry run.</summary>
-    public static IEnumerable<string> Of(StoreView view, IEnumerable<StackChange> changes)
+    public static void Warn(Proposal proposal, Admitted admitted)
     {
-        var changed = changes
-            .Where(change => change.Action is Action.Create or Action.Update)
-            .Where(change => change.NewSpec?.Task is { Project: not null, Container: not null })
+        var changed = proposal.Written
+            .Where(s => s.Next is { SkippedRun: null, Spec.Task: { Project: not null, Container: not null } })
+            .Select(service => service.ToChange())
             .ToList();
+        if (changed.Count == 0)
+        {
+            return;
+        }
+
+        // Managers resolve tags only for a stack. In the update of one service, the digest is the user's own choice.
         var updated = changed.FindAll(change => change.OldSpec?.Task.Container is not null);
-        return updated.Select(MovedTag)
+        var warnings = updated.Where(_ => proposal.Deployment is not null).Select(MovedTag)
             .Concat(updated.Select(NewAnonymousVolumes))
-            .Append(NodesWithoutLifecycle(view, changed))
-            .OfType<string>();
+            .Append(NodesWithoutLifecycle(proposal.View, changed));
+        admitted.Warnings.AddRange(warnings.OfType<string>());
     }
 
     private static string? MovedTag(StackChange change)

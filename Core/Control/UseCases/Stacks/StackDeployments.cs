@@ -18,7 +18,7 @@ public sealed class StackDeployments(
     Action<StoreView, ServiceSpec?, ServiceSpec>? requireSupported = null,
     RegistryConnector? registries = null)
 {
-    /// <summary>The local replica, for warnings that compare a deployment with the state before it.</summary>
+    /// <summary>The local replica.</summary>
     public StoreView Current => store.Current;
 
     /// <summary>
@@ -83,14 +83,6 @@ public sealed class StackDeployments(
         await TryAsync(trial, request, cancellationToken);
         return [.. request.Services.Select(spec => trial.Current.FindByName<Service>(spec.Annotations.Name)!.Spec)];
     }
-
-    /// <summary>Warnings about the services that a deployment changes.</summary>
-    public IEnumerable<string> WarningsOf(IEnumerable<StackChange> changes) => HostAccessWarnings.Of(store.Current, changes)
-        .Concat(ProjectWarnings.Of(store.Current, changes))
-        .Concat(LabelWarnings.Of(store.Current, changes))
-        .Concat(OptionWarnings.Of(store.Current, changes))
-        .Concat(MovedRoutes.WarningsOf(changes))
-        .Concat(changes.SelectMany(c => RouteQueries.WarningsOf(store.Current, store.Current.Find<Service>(c.Id) is { PendingDelete: false } service ? service.Spec : null)));
 
     /// <summary>Deploys on a trial, where nothing is in the way of the request.</summary>
     /// <returns>What changes.</returns>

@@ -40,8 +40,7 @@ public sealed class ProjectWarningTests : IDisposable
 
         var request = Request(keys);
         await _deployments.PinImagesAsync(request, Stop);
-        var plan = (await _deployments.TryAsync(new TrialStore(_world.View, _time), request, Stop)).Changes;
-        var planned = _deployments.WarningsOf(plan).ToList();
+        var planned = (await _deployments.TryAsync(new TrialStore(_world.View, _time), request, Stop)).Warnings;
 
         Assert.Equal(planned, await DeployAsync(Request(keys)));
         Assert.Equal(warns ? 1 : 0, planned.Count);
@@ -103,7 +102,7 @@ public sealed class ProjectWarningTests : IDisposable
     private async Task<List<string>> DeployAsync(DeployStackRequest request)
     {
         Assert.Empty((await _deployments.PinImagesAsync(request, Stop)).Warnings);
-        return [.. _deployments.WarningsOf(await _deployments.DeployAsync(request, Stop))];
+        return [.. (await _deployments.ReleaseAsync(request, Stop)).Warnings];
     }
 
     private TagRepository Connect(ImageReference image, string registryAuth) =>

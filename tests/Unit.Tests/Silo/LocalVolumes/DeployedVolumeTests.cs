@@ -113,7 +113,7 @@ public sealed class DeployedVolumeTests
     {
         var stacks = new StackDeployments(_world.Store, _ids, new FakeTimeProvider(_world.Now));
         var request = new DeployStackRequest { Name = "shop", Services = { specs } };
-        var warnings = string.Join('\n', stacks.WarningsOf(await stacks.DeployAsync(request, CancellationToken.None)));
+        var warnings = string.Join('\n', (await stacks.ReleaseAsync(request, CancellationToken.None)).Warnings);
         await _world.SettleAsync();
         return warnings;
     }
