@@ -56,11 +56,13 @@ for release in 1 2; do
 done
 small_image | swarmctl image push --archive -
 swarmctl notify add team http://127.0.0.1:0/hook
+[ "$2" -lt 6 ] || swarmctl compose -p shop env set COLOUR=blue
 kill $!
 wait $!
 
 for kind in Cluster Config Extension Manager Network Node NodeSession Resource Secret Service ServiceProgress SiloMember SiloTable Task Volume \
-  StoredImage Release ReleaseSpecs NotificationChannel; do
+  StoredImage Release ReleaseSpecs NotificationChannel StackVariables; do
+  [ $kind != StackVariables ] || [ "$2" -ge 6 ] || continue
   options=()
   [ $kind != Cluster ] || options=(--redact)
   swarmd raft-tool dump-object $kind -d "$state" "${options[@]}" | sed "s/^/$kind /"

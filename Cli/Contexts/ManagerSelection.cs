@@ -24,6 +24,11 @@ internal sealed class ManagerSelection(Func<string, CallInvoker>? connect)
 
     public bool HasSocket(ParseResult result) => result.GetResult(Socket) is { Implicit: false } || Variable("SWARM_SOCKET") is not null;
 
+    /// <summary>False on a machine that knows no swarm.</summary>
+    public bool IsSelected(ParseResult result) =>
+        connect is not null || HasSocket(result) || SelectedContext(result) is not null
+        || File.Exists(result.GetValue(Socket));
+
     /// <summary>The context that the flag or the environment names.</summary>
     public string? NamedContext(ParseResult result) => result.GetValue(Context) ?? Variable("SWARM_CONTEXT");
 

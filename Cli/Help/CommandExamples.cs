@@ -14,6 +14,7 @@ internal static class CommandExamples
         ["compose logs"] = ["compose logs --follow --tail 100 web", "compose logs --since 10m"],
         ["compose exec"] = ["compose exec db psql -U postgres"],
         ["compose run"] = ["compose run web ./manage.py createsuperuser"],
+        ["compose env"] = ["compose env import .env", "compose env set DOMAIN=shop.example.com", "compose env ls"],
         ["compose history"] = ["compose -p shop history"],
         ["compose rollback"] = ["compose rollback", "compose -p shop rollback 6 --dry-run"],
         ["status"] = ["status", "status --stack shop --output json"],

@@ -55,6 +55,9 @@ internal static class Redaction
                 var released = specs.Clone();
                 released.Services.ToList().ForEach(s => Clear(s.Spec?.Task));
                 return released;
+            case StackVariables row:
+                var names = row.Variables.Select(variable => new StoredVariable(variable) { Value = "" });
+                return new StackVariables { Id = row.Id, Meta = row.Meta, Variables = { names } };
             default:
                 return item;
         }

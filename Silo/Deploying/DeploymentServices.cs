@@ -20,6 +20,8 @@ internal static class DeploymentServices
         services.AddRpc<StackService>();
         services.AddRpc<ProjectDirectoryService>();
         services.AddRpc<SeededVolumeService>();
+        services.AddSingleton(s => new StoredVariables(s.Store(), s.Time()));
+        services.AddRpc<VariableService>();
         services.AddBackground((s, stop) =>
             new StackExpiryLoop(s.Serving(), s.Time(), s.Logger<StackExpiryLoop>()).RunAsync(stop));
     }

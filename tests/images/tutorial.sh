@@ -120,11 +120,9 @@ followed_all
 began=$SECONDS
 echo '// The second release.' >> "$lab/checkout/examples/counter/server.js"
 first_image=$(web_images)
-on_laptop env DOMAIN=counter.example.com DB_PASSWORD=choose-one \
-  swarmctl compose -f examples/counter/compose.yaml up --build
+on_laptop swarmctl compose -f examples/counter/compose.yaml up --build
 is "the release runs a new image" "$(web_images)" "!($first_image)"
-on_laptop env DOMAIN=counter.example.com DB_PASSWORD=choose-one \
-  swarmctl compose -f examples/counter/compose.yaml rollback
+on_laptop swarmctl compose -f examples/counter/compose.yaml rollback
 is "the rollback runs the first image" "$(web_images)" "$first_image"
 swarm backup run
 echo "  the release, its rollback and a backup took $((SECONDS - began)) s"
@@ -152,6 +150,7 @@ until_true 300 "the site is back" on "$user" curl -fsS -m 10 -o "$lab/visit" htt
 echo "  the recovery took $((SECONDS - began)) s"
 swarm backup ls
 is "the count continues" "$(cat "$lab/visit")" "visit 2"
+is "the variables are back" "$(swarm compose -p counter env ls --show-values)" '*choose-one*'
 is "the certificate is the same" "$(certificate)" "$old_certificate"
 is "the built image runs" "$(web_images)" "$built_image"
 until_true 60 "three managers" managers 3

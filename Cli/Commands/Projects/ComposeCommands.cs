@@ -30,6 +30,7 @@ internal static class ComposeCommands
             ComposeListCommand.Create(globals),
             LogCommands.OfProject(globals, input.ReadNameAsync),
             Config(globals, input),
+            new StoredVariables.ComposeEnvCommands(globals, input).Create(),
             new Exec.ExecCommand(globals, isRun: false, input),
             new Exec.ExecCommand(globals, isRun: true, input),
             Exec.CopyCommand.Create(globals, input),
@@ -74,10 +75,14 @@ internal static class ComposeCommands
         var names = new Option<bool>("--services") { Description = "print the service names, one per line" };
         var format = new Option<string>("--format") { Description = "output format", DefaultValueFactory = _ => "yaml" };
         format.AcceptOnlyFromAmong("yaml", "json");
-        var command = new Command("config", "Validate the project and print it as one file, with variables, includes and paths resolved") { services, quiet, names, format };
+        var local = new Option<bool>("--no-stored-env") { Description = "do not ask the swarm for stored variables" };
+        var command = new Command("config", "Validate the project and print it as one file, with variables, includes and paths resolved") { services, quiet, names, format, local };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var project = (await input.OpenAsync(result, result.GetValue(services)!, cancellationToken)).Read(readsContent: false);
+            var reader = result.GetValue(local)
+                ? await input.OpenLocalAsync(result, result.GetValue(services)!, cancellationToken)
+                : await input.OpenAnywhereAsync(result, result.GetValue(services)!, cancellationToken);
+            var project = reader.Read(readsContent: false);
             StackReport.Warn(globals, project.Stack.Notes.Concat(project.Unsupported));
             await (globals.Terminal.HasOutput ? globals.Output : globals.Output.Raw).WriteAsync(result.GetValue(quiet) ? ""
                 : result.GetValue(names) ? string.Concat(project.Services.Selected.Select(s => $"{s}\n"))

@@ -21,12 +21,18 @@ internal sealed record DeployedProject(string Name, IReadOnlyList<ServiceState> 
         string[] named,
         CancellationToken cancellationToken)
     {
-        var reader = input.HasOwnFiles(result) ? await input.OpenAsync(result, [], cancellationToken) : null;
+        var reader = input.HasOwnFiles(result) ? await input.OpenLocalAsync(result, [], cancellationToken) : null;
         var name = reader?.ReadName() ?? await input.ReadNameAsync(result, cancellationToken);
         var services = await StackState.ReadAsync(globals.Connect(result), name, cancellationToken);
         var project = new DeployedProject(name, services, Files: null);
         var needsFiles = named.Length == 0 || named.Any(key => project.Find(key) is null);
-        return needsFiles ? project with { Files = reader?.Read(readsContent: false) } : project;
+        if (!needsFiles || reader is null)
+        {
+            return project;
+        }
+
+        reader = await input.WithStoredAsync(result, reader, cancellationToken);
+        return project with { Files = reader.Read(readsContent: false) };
     }
 
     /// <summary>What the files call a deployed service.</summary>

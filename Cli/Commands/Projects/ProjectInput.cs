@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Stacks;
+using SwarmOrleans.Cli.Commands.StoredVariables;
 using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Compose.Variables;
 
@@ -24,15 +25,17 @@ internal sealed class ProjectInput(GlobalOptions globals)
         Recursive = true,
     };
 
+    private readonly StoredVariableInput _stored = new(globals);
+
     public void AddTo(Command command) => Array.ForEach<Option>(
-        [_files, _name, _directory, _profiles, _variables, _ignored, _compatibility], command.Add);
+        [_files, _name, _directory, _profiles, _variables, _stored.Priority, _ignored, _compatibility], command.Add);
 
     public IReadOnlyList<string> IgnoredKeys(ParseResult result) => [.. (result.GetValue(_ignored) ?? []).SelectMany(keys => Split(keys, ","))];
 
     /// <summary>With <c>-p</c> or its variable, no file is needed.</summary>
     public async Task<string> ReadNameAsync(ParseResult result, CancellationToken cancellationToken) =>
         (result.GetValue(_name) ?? Environment.GetEnvironmentVariable(ProjectReader.NameVariable)) is { Length: > 0 } name ? name
-        : (await OpenAsync(result, [], cancellationToken)).ReadName();
+        : (await OpenLocalAsync(result, [], cancellationToken)).ReadName();
 
     /// <summary>With <c>-p</c> and no <c>-f</c>, a discovered file may be another project's.</summary>
     public bool IsNamedOnly(ParseResult result) => result.GetValue(_files) is not { Length: > 0 } && result.GetValue(_name) is not null;
@@ -52,33 +55,58 @@ internal sealed class ProjectInput(GlobalOptions globals)
 
     public bool HasOwnFiles(ParseResult result) => !IsNamedOnly(result) && CanOpen(result);
 
-    public async Task<ProjectReader> OpenAsync(ParseResult result, IReadOnlyList<string> services, CancellationToken cancellationToken)
+    /// <summary>Opens the files, with the variables that the swarm stores for the project.</summary>
+    public async Task<ProjectReader> OpenAsync(
+        ParseResult result, IReadOnlyList<string> services, CancellationToken cancellationToken) =>
+        await WithStoredAsync(result, await OpenLocalAsync(result, services, cancellationToken), cancellationToken);
+
+    public async Task<ProjectReader> WithStoredAsync(
+        ParseResult result, ProjectReader reader, CancellationToken cancellationToken)
+    {
+        reader.Variables = await _stored.AddAsync(result, reader.ReadName(), reader.Variables, cancellationToken);
+        return reader;
+    }
+
+    /// <summary>As <see cref="OpenAsync"/>, for the commands that also work without a swarm.</summary>
+    public async Task<ProjectReader> OpenAnywhereAsync(
+        ParseResult result, IReadOnlyList<string> services, CancellationToken cancellationToken)
+    {
+        var reader = await OpenLocalAsync(result, services, cancellationToken);
+        reader.Variables = await _stored.TryAddAsync(result, reader.ReadName(), reader.Variables, cancellationToken);
+        return reader;
+    }
+
+    /// <summary>Opens the files without the stored variables.</summary>
+    public async Task<ProjectReader> OpenLocalAsync(
+        ParseResult result, IReadOnlyList<string> services, CancellationToken cancellationToken)
     {
         var (files, directory) = (result.GetValue(_files) ?? [], result.GetValue(_directory));
         var given = result.GetValue(_variables) is { Length: > 0 } named ? named : Split(Environment.GetEnvironmentVariable("COMPOSE_ENV_FILES"), ",");
-        var missing = new HashSet<string>(StringComparer.Ordinal);
 
         // The .env of the working directory can name the files, and takes precedence over that of their directory.
         var start = DirectoryOf(directory, files);
-        var variables = await ReadVariablesAsync(Environment.GetEnvironmentVariable, given.Length > 0 ? given : DotEnvIn(start));
-        var separator = variables.ValueOf("COMPOSE_PATH_SEPARATOR") ?? Path.PathSeparator.ToString();
-        files = files.Length > 0 ? files : Split(variables.ValueOf("COMPOSE_FILE"), separator);
+        var first = await ReadVariablesAsync(given.Length > 0 ? given : DotEnvIn(start));
+        var variables = new VariableSources(Environment.GetEnvironmentVariable) { Groups = [first] };
+        var separator = variables.SettingOf("COMPOSE_PATH_SEPARATOR") ?? Path.PathSeparator.ToString();
+        files = files.Length > 0 ? files : Split(variables.SettingOf("COMPOSE_FILE"), separator);
         files = files.Length > 0 ? files
             : Discover(start) ?? throw new CommandException($"cannot find {string.Join(", ", FileNames)} in {start} or its parents; name a file with -f");
         directory = DirectoryOf(directory, files);
-        variables = await ReadVariablesAsync(variables.ValueOf, given.Length > 0 || directory == start ? [] : DotEnvIn(directory));
-        var source = new ProjectSource(await ArgumentFiles.ReadAsync(globals, files, cancellationToken), directory, variables.ValueOf)
+        var second = await ReadVariablesAsync(given.Length > 0 || directory == start ? [] : DotEnvIn(directory));
+        variables = variables with { Groups = [first, second] };
+        var source = new ProjectSource(await ArgumentFiles.ReadAsync(globals, files, cancellationToken), directory, variables.SettingOf)
         {
             Name = result.GetValue(_name),
-            Profiles = result.GetValue(_profiles) is { Length: > 0 } profiles ? profiles : Split(variables.ValueOf("COMPOSE_PROFILES"), ","),
+            Profiles = result.GetValue(_profiles) is { Length: > 0 } profiles ? profiles : Split(variables.SettingOf("COMPOSE_PROFILES"), ","),
             Services = services,
             IgnoredKeys = IgnoredKeys(result),
             HasLegacyNames = result.GetValue(_compatibility),
-            MissingVariables = missing,
+            Variables = variables,
         };
         return new ProjectReader(source, new StackFiles());
 
-        Task<DotEnv> ReadVariablesAsync(Func<string, string?> outer, string[] paths) => ArgumentFiles.ReadVariablesAsync(globals, new DotEnv(outer, missing), paths, cancellationToken);
+        Task<IReadOnlyList<VariableFile>> ReadVariablesAsync(string[] paths) =>
+            ArgumentFiles.ReadVariablesAsync(globals, paths, cancellationToken);
     }
 
     private static string[] Split(string? text, string separator) => text?.Split(separator, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];

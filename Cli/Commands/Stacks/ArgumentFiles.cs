@@ -18,17 +18,23 @@ internal static class ArgumentFiles
         return contents;
     }
 
-    public static async Task<DotEnv> ReadVariablesAsync(GlobalOptions globals, DotEnv variables, IEnumerable<string> files, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<VariableFile>> ReadVariablesAsync(
+        GlobalOptions globals, IEnumerable<string> files, CancellationToken cancellationToken)
     {
+        var found = new List<VariableFile>();
         foreach (var (file, content) in await ReadAsync(globals, files, cancellationToken))
         {
-            variables.Read(file, content);
+            var isPipe = StackFiles.IsPipe(file);
+            found.Add(new VariableFile(isPipe ? file : Path.GetFullPath(file), content, new StackFiles())
+            {
+                IsEmptyPipe = isPipe && content.Length == 0,
+            });
         }
 
-        return variables;
+        return found;
     }
 
-    private static async Task<byte[]> ReadAsync(GlobalOptions globals, string file, CancellationToken cancellationToken)
+    public static async Task<byte[]> ReadAsync(GlobalOptions globals, string file, CancellationToken cancellationToken)
     {
         try
         {

@@ -4,6 +4,7 @@ using SwarmOrleans.Cli.Commands.Releases;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Compose.Variables;
 using SwarmOrleans.Contracts;
 using ControlRpc = SwarmOrleans.Contracts.Control;
 using StacksRpc = SwarmOrleans.Contracts.Stacks;
@@ -30,7 +31,10 @@ internal static class StackCommands
         {
             var source = await input.ReadAsync(globals, result, cancellationToken);
             var output = globals.Terminal.HasOutput ? globals.Output : globals.Output.Raw;
-            await output.WriteAsync(result.GetValue(isRaw) ? StackText.WriteRaw(source.Contents) : StackText.Write(source.Contents, new StackFiles(), source.ValueOf));
+            await output.WriteAsync(result.GetValue(isRaw)
+                ? StackText.WriteRaw(source.Contents)
+                : StackText.Write(
+                    source.Contents, new StackFiles(), new VariableScope(source.Variables, source.Directory)));
         });
         return command;
     }

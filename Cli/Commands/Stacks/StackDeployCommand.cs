@@ -1,7 +1,7 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Projects;
 using SwarmOrleans.Cli.Commands.Releases;
-using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Cli.Commands.StoredVariables;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
@@ -12,6 +12,7 @@ internal static class StackDeployCommand
     {
         var name = new Argument<string>("STACK");
         var input = new StackInput();
+        var stored = new StoredVariableInput(globals);
         var prune = new Option<bool>("--prune") { Description = "remove services that are no longer in the stack files" };
         var deployment = new StackDeployment(globals, resolveImage: "never");
         var wait = new StackWaitFlags();
@@ -19,6 +20,7 @@ internal static class StackDeployCommand
         var command = new Command("deploy", "Deploy a new stack or update an existing one") { name, prune, message };
         command.Aliases.Add("up");
         input.AddTo(command);
+        command.Add(stored.Priority);
         deployment.AddTo(command);
         wait.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
@@ -26,10 +28,8 @@ internal static class StackDeployCommand
             wait.Validate(result);
             var note = message.Read(result);
             var source = await input.ReadAsync(globals, result, cancellationToken);
-            var reader = new StackReader(result.GetValue(name)!, new StackFiles(), source.ValueOf);
-            var stack = reader.Read(source.Contents);
-            source.Report(globals.Error, reader.UsedVariables);
-            StackReport.Warn(globals, [.. IgnoredKeyEffects.Describe(stack.IgnoredKeys), .. Warnings.Unset([.. reader.MissingVariables.Union(source.Missing)]), .. stack.Notes]);
+            var variables = await stored.AddAsync(result, result.GetValue(name)!, source.Variables, cancellationToken);
+            var stack = (source with { Variables = variables }).Read(globals, result.GetValue(name)!);
             var beginning = await CapabilityCheck.ManagersAdmitAsync(globals.Client(result), cancellationToken)
                 ? await deployment.BeginAsync(result, result.GetValue(name)!, cancellationToken)
                 : 0;

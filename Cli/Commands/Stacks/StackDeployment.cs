@@ -70,6 +70,7 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
             Configs = { stack.Configs.Select(c => c.Spec).OfType<ConfigSpec>() },
             Services = { stack.Services },
             Environment = stack.Environment,
+            Variables = stack.Variables,
             DryRun = result.GetValue(_dryRun),
             ResolveImage = Enum.Parse<DeployStackRequest.Types.ResolveImage>(resolve, ignoreCase: true),
             StoreImages = result.GetValue(_storeImages),

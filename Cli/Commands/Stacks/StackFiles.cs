@@ -1,7 +1,9 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using SwarmOrleans.Cli.Commands.StoredVariables;
 using SwarmOrleans.Compose.Shipping;
 using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Compose.Variables;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
@@ -14,10 +16,27 @@ internal sealed partial class StackFiles : IStackFiles
     // Read-only, close-on-exec and non-blocking: opening a FIFO would otherwise wait for a writer.
     private const int ReadAtOnce = 0x80800;
 
+    // Several services can name one file, and sops may ask for a passphrase.
+    private readonly Dictionary<(SopsFile File, string Format), byte[]> _decrypted = [];
+
     /// <summary>The base of a file's relative paths: its directory, or the working directory for standard input and pipes of the shell.</summary>
-    public static string DirectoryOf(string file) => file is StandardInput or "" or "/dev/stdin" || Path.GetDirectoryName(file) is "/dev/fd" or "/proc/self/fd"
+    public static string DirectoryOf(string file) => IsPipe(file)
         ? Environment.CurrentDirectory
         : Path.GetDirectoryName(Path.GetFullPath(file)) ?? "/";
+
+    public static bool IsPipe(string file) =>
+        file is StandardInput or "" or "/dev/stdin" || Path.GetDirectoryName(file) is "/dev/fd" or "/proc/self/fd";
+
+    public byte[] Decrypt(SopsFile file, string format)
+    {
+        if (!_decrypted.TryGetValue((file, format), out var content))
+        {
+            content = SopsProgram.Decrypt(file, format);
+            _decrypted[(file, format)] = content;
+        }
+
+        return content;
+    }
 
     public string PathOf(string stackFile, string path)
     {

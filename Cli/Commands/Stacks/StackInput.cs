@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Compose.Variables;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
@@ -33,9 +34,10 @@ internal sealed class StackInput
     public async Task<StackSource> ReadAsync(GlobalOptions globals, ParseResult result, CancellationToken cancellationToken)
     {
         var contents = await ArgumentFiles.ReadAsync(globals, result.GetValue(_files)!, cancellationToken);
-        var (files, missing) = (VariableFiles(result, contents[0].File), new HashSet<string>(StringComparer.Ordinal));
-        var variables = await ArgumentFiles.ReadVariablesAsync(globals, new DotEnv(Environment.GetEnvironmentVariable, missing), files, cancellationToken);
-        return new StackSource(contents, files, variables.Values, missing);
+        var paths = VariableFiles(result, contents[0].File);
+        var files = await ArgumentFiles.ReadVariablesAsync(globals, paths, cancellationToken);
+        var variables = new VariableSources(Environment.GetEnvironmentVariable) { Groups = [files] };
+        return new StackSource(contents, paths, variables) { SkipsDotEnv = result.GetValue(_noVariables) };
     }
 
     private string[] VariableFiles(ParseResult result, string stackFile)
@@ -53,21 +55,39 @@ internal sealed class StackInput
 /// <summary>The stack files' contents and their variables.</summary>
 /// <param name="Contents">Stack files.</param>
 /// <param name="VariableFiles">Files that the variables are from.</param>
-/// <param name="Variables">Those of the files.</param>
-/// <param name="Missing">The unset variables that those files refer to.</param>
+/// <param name="Variables">Those of the shell and the files.</param>
 internal sealed record StackSource(
-    IReadOnlyList<(string File, byte[] Content)> Contents, IReadOnlyList<string> VariableFiles, IReadOnlyDictionary<string, string> Variables, IReadOnlyCollection<string> Missing)
+    IReadOnlyList<(string File, byte[] Content)> Contents,
+    IReadOnlyList<string> VariableFiles,
+    VariableSources Variables)
 {
-    /// <summary>A variable of the shell, else of the files; null when it is not set.</summary>
-    public string? ValueOf(string name) => Environment.GetEnvironmentVariable(name) ?? Variables.GetValueOrDefault(name);
+    /// <summary>The user has chosen to deploy without <c>.env</c>.</summary>
+    public bool SkipsDotEnv { get; init; }
 
-    /// <summary>Says which variables came from files, not what they hold.</summary>
-    public void Report(TextWriter error, IEnumerable<string> used)
+    public string Directory => StackFiles.DirectoryOf(Contents[0].File);
+
+    /// <summary>Reads the stack for a deployment. It says which variables came from files.</summary>
+    public Stack Read(GlobalOptions globals, string name)
     {
-        var taken = used.Where(v => Environment.GetEnvironmentVariable(v) is null && Variables.ContainsKey(v)).Order(StringComparer.Ordinal).ToList();
+        var scope = new VariableScope(Variables, Directory) { IsForDeployment = true };
+        if (SkipsDotEnv)
+        {
+            scope.MarkRead(Path.Combine(Directory, ".env"));
+        }
+
+        var reader = new StackReader(name, new StackFiles(), scope.ValueOf) { Warnings = new() { Variables = scope } };
+        var stack = scope.Complete(reader.Read(Contents));
+        var taken = reader.UsedVariables
+            .Where(used => Variables.Shell(used) is null && !scope.IsStored(used) && scope.ValueOf(used) is not null)
+            .Order(StringComparer.Ordinal)
+            .ToList();
         if (taken.Count > 0)
         {
-            error.WriteLine($"Variables from {string.Join(", ", VariableFiles)}: {string.Join(", ", taken)}");
+            globals.Error.WriteLine($"Variables from {string.Join(", ", VariableFiles)}: {string.Join(", ", taken)}");
         }
+
+        var unset = Warnings.Unset([.. reader.MissingVariables.Union(scope.Missing)]);
+        StackReport.Warn(globals, [.. IgnoredKeyEffects.Describe(stack.IgnoredKeys), .. unset, .. stack.Notes]);
+        return stack;
     }
 }

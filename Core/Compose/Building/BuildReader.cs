@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Compose.Variables;
 using SwarmOrleans.Compose.Yaml;
 using SwarmOrleans.Contracts;
 
@@ -43,7 +44,8 @@ internal sealed partial class BuildReader(string project, StackMap model, Func<s
                 continue;
             }
 
-            builds.Add(Read(entry.Key, spec.Task.Container.Image, service, build));
+            builds.Add(warnings.Variables.Log.For(
+                spec.Annotations.Name, () => Read(entry.Key, spec.Task.Container.Image, service, build)));
         }
 
         return builds.ConvertAll(new ServiceContexts(builds, model["services"]).Link);
@@ -146,8 +148,15 @@ internal sealed partial class BuildReader(string project, StackMap model, Func<s
         var (id, declared) = (Field($"id={value.Child("target").AsText() ?? source}"), model["secrets"].Child(source));
         if (declared.Child("environment").AsText() is { } variable)
         {
-            variables[variable] = valueOf(variable) ?? "";
-            return $"{id},{Field($"env={variable}")}";
+            // Under its own name, a stored variable such as DOCKER_HOST would configure the builder.
+            var name = warnings.Variables.IsStored(variable) ? $"SWARM_BUILD_SECRET_{variable}" : variable;
+            variables[name] = valueOf(variable) ?? "";
+            return $"{id},{Field($"env={name}")}";
+        }
+
+        if (declared is StackMap map && MapReader.ForProject(map, warnings).Flag(SopsFile.DecryptKey) == true)
+        {
+            build.Fail($"build.secrets: \"{source}\" cannot be decrypted for a build; take it from a variable");
         }
 
         return declared.Child("file").AsText() is { } file

@@ -38,8 +38,12 @@ internal sealed class LoadLimits(IStackFiles files)
         return value;
     }
 
-    /// <summary>Reads a file that a key names. A missing file that is not required is empty.</summary>
-    public byte[] Read(string key, string path, SourceLocation location, int limit, bool isRequired = true)
+    /// <summary>Reads a file that a key names.</summary>
+    public byte[] Read(string key, string path, SourceLocation location, int limit) =>
+        Read(key, path, location, limit, isRequired: true)!;
+
+    /// <returns>Null for a missing file that is not required.</returns>
+    public byte[]? Read(string key, string path, SourceLocation location, int limit, bool isRequired)
     {
         try
         {
@@ -50,7 +54,7 @@ internal sealed class LoadLimits(IStackFiles files)
         }
         catch (FileNotFoundException) when (!isRequired)
         {
-            return [];
+            return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -8,7 +8,12 @@ namespace SwarmOrleans.Compose.Loading;
 /// <summary>Loads Compose files into one tree. Each file is interpolated and has its <c>include</c> and <c>extends</c> resolved before it is merged.</summary>
 internal sealed class ProjectLoader(IStackFiles files, Func<string, string?> valueOf, LoadLimits limits, Warnings warnings)
 {
-    private readonly Interpolation _variables = new(valueOf) { Missing = warnings.MissingVariables };
+    private readonly Interpolation _variables = new(valueOf)
+    {
+        Missing = warnings.MissingVariables,
+        Log = warnings.Variables.Log,
+    };
+
     private readonly Dictionary<string, StackMap> _extendedFiles = new(StringComparer.Ordinal);
 
     /// <param name="documents">The files, in order.</param>
@@ -45,17 +50,23 @@ internal sealed class ProjectLoader(IStackFiles files, Func<string, string?> val
 
         var paths = names.ConvertAll(home.PathOf);
         var directory = home.PathOf(entry.Text("project_directory") ?? Path.GetDirectoryName(paths[0]) ?? "/");
-        var variables = new DotEnv(valueOf, warnings.MissingVariables);
+        var present = new List<VariableFile>();
         foreach (var file in entry.Texts("env_file", orOne: true).Select(home.PathOf).DefaultIfEmpty(Path.Combine(directory, ".env")))
         {
-            variables.Read(file, limits.Read("include.env_file", file, value.Location, DotEnv.LargestFile, isRequired: entry.Has("env_file")));
+            var isRequired = entry.Has("env_file") && !warnings.Variables.Replaces(file);
+            if (limits.Read("include.env_file", file, value.Location, DotEnv.LargestFile, isRequired) is { } content)
+            {
+                present.Add(new VariableFile(file, content, files));
+            }
         }
 
         entry.End();
+        var inner = warnings.Variables.Below(valueOf, present);
+        var log = warnings.Variables.Log;
         var chain = LoadLimits.Follow("include", includers, paths[0], value.Location);
-        return new ProjectLoader(files, variables.ValueOf, limits, warnings).Load([.. paths.SelectMany(p => Read("include", p, value.Location))], directory, chain)
-            .Rewrite("services.*.environment", environment => ServiceFiles.Inherit(environment, variables.ValueOf))
-            .Rewrite("services.*.build.args", arguments => ServiceFiles.Inherit(arguments, variables.ValueOf));
+        return new ProjectLoader(files, inner, limits, warnings).Load([.. paths.SelectMany(p => Read("include", p, value.Location))], directory, chain)
+            .Rewrite("services.*.environment", environment => ServiceFiles.Inherit(environment, inner, log))
+            .Rewrite("services.*.build.args", arguments => ServiceFiles.Inherit(arguments, inner, log));
     }
 
     private StackValue Extend(StackValue value, StackMap file, string[] chain)

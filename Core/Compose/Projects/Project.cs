@@ -40,7 +40,7 @@ internal sealed record Project(string Name, string Directory, StackMap Model, St
 /// <summary>What a command line says about a project.</summary>
 /// <param name="Contents">Name and content of each file; at least one.</param>
 /// <param name="Directory">The project directory.</param>
-/// <param name="ValueOf">The variables of the shell and the env files.</param>
+/// <param name="ValueOf">The variables that configure the client: those of the shell and the env files.</param>
 internal sealed record ProjectSource(IReadOnlyList<(string File, byte[] Content)> Contents, string Directory, Func<string, string?> ValueOf)
 {
     public string? Name { get; init; }
@@ -54,6 +54,6 @@ internal sealed record ProjectSource(IReadOnlyList<(string File, byte[] Content)
     /// <summary><c>--compatibility</c> is given.</summary>
     public bool HasLegacyNames { get; init; }
 
-    /// <summary>The unset variables that the env files refer to.</summary>
-    public IReadOnlyCollection<string> MissingVariables { get; init; } = [];
+    /// <summary>The variables for interpolation; null for those of <see cref="ValueOf"/>.</summary>
+    public VariableSources? Variables { get; init; }
 }

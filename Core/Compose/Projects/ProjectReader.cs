@@ -32,18 +32,27 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
     }
 
     /// <summary>A reader of the same files, as if the command had named these services.</summary>
-    public ProjectReader Naming(IReadOnlyList<string> services) => new(source with { Services = services }, files);
+    public ProjectReader Naming(IReadOnlyList<string> services) =>
+        new(source with { Services = services, Variables = Variables }, files);
+
+    /// <summary>The variables for interpolation. The stored ones can be added once the name is known.</summary>
+    public VariableSources Variables { get; set; } = source.Variables ?? new VariableSources(source.ValueOf);
 
     /// <param name="readsContent">False to leave the files of secrets and configs unread.</param>
     /// <exception cref="StackFileException">A file is invalid.</exception>
     public Project Read(bool readsContent = true)
     {
-        var (name, warnings, limits) = (ReadName(), new Warnings(), new LoadLimits(files));
+        var name = ReadName();
+        var scope = new VariableScope(Variables, source.Directory) { IsForDeployment = readsContent };
+        var warnings = new Warnings { Variables = scope };
+        var limits = new LoadLimits(files);
         var model = new ProjectLoader(files, ValueOf, limits, warnings).Load(_documents, source.Directory, []).With("version", null)
             .Rewrite("services.*", service => UnsupportedKeys.Remove(service, source.IgnoredKeys, warnings));
         var graph = new ServiceGraph(MapReader.ForProject(model, warnings), source.Profiles, source.Services);
         var disabled = model["services"].Children().Where(service => !graph.Enabled.Contains(service.Key)).ToList();
-        model = model.Rewrite("services", all => Only(all, graph.Enabled)).Rewrite("services.*", new ServiceFiles(ValueOf, limits, warnings).Fold)
+        scope.Log.AddUsesOf(model.With("services", null).With("name", null));
+        var serviceFiles = new ServiceFiles(files, ValueOf, limits, warnings);
+        model = model.Rewrite("services", all => serviceFiles.FoldAll(name, Only(all, graph.Enabled)))
             .Rewrite("services.*", service => ((StackMap)service).With("profiles", null));
         model = model with { Entries = [new StackEntry(model.Location, "name", model.NewText(name)), .. model.With("name", null).Entries] };
         var stack = new StackReader(name, files, ValueOf) { ReadsContent = readsContent }.Read(MapReader.ForProject(model, warnings), StackDirectory.At(files, source.Directory));
@@ -54,9 +63,9 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
             IgnoresServiceContexts = source.IgnoredKeys.Contains("build.additional_contexts"),
         };
         var builds = buildReader.Read(stack.Services, isIgnored: source.IgnoredKeys.Contains("build"));
-        warnings.MissingVariables.UnionWith(source.MissingVariables);
         var unsupported = UnsupportedKeys.Check(warnings, source.IgnoredKeys).Concat(NameCollisions.Of(stack)).ToList();
-        return new Project(name, TopLevel(DirectoryKey) ?? source.Directory, model, stack with { Notes = [.. Warnings.Unset(warnings.MissingVariables), .. warnings.Notes] }, graph, unsupported)
+        stack = scope.Complete(stack with { Notes = [.. Warnings.Unset(scope.Missing), .. warnings.Notes] });
+        return new Project(name, TopLevel(DirectoryKey) ?? source.Directory, model, stack, graph, unsupported)
         {
             Builds = source.HasLegacyNames ? builds.ConvertAll(build => build.WithLegacyName(name)) : builds,
             DisabledWrites = [.. disabled.SelectMany(WritableSourcesOf)],
@@ -64,7 +73,7 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
             ParallelLimit = source.ValueOf(ParallelLimitVariable),
         };
 
-        string? ValueOf(string variable) => variable == NameVariable ? name : source.ValueOf(variable);
+        string? ValueOf(string variable) => variable == NameVariable ? name : scope.ValueOf(variable);
     }
 
     public static StackMap Only(StackValue services, HashSet<string> names) => new(services.Location, [.. services.Children().Where(s => names.Contains(s.Key))]);

@@ -1,5 +1,5 @@
-using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Compose.Variables;
 using SwarmOrleans.Compose.Yaml;
 
 namespace SwarmOrleans.Compose.Services;
@@ -14,7 +14,7 @@ internal sealed class EnvironmentReader(StackDirectory files, Func<string, strin
     /// <summary>In the order in which the stock client sends them: by the whole text.</summary>
     public IEnumerable<string> Read(MapReader service)
     {
-        var variables = new Dictionary<string, string?>(StringComparer.Ordinal);
+        var ofFiles = new DotEnv(valueOf, log: service.Warnings.Variables.Log);
         foreach (var value in service.List("env_file", orOne: true))
         {
             var entry = value is StackMap ? service.MapOf("env_file", value) : null;
@@ -22,9 +22,15 @@ internal sealed class EnvironmentReader(StackDirectory files, Func<string, strin
             var isRequired = entry?.Flag("required") ?? true;
             var isRaw = entry?.Text("format") == "raw";
             entry?.End();
-            foreach (var (name, text) in ReadFile(value.Location, path, isRequired).Select(KeyValues.Split))
+            var file = new ServiceEnvFile("env_file", files.PathOf(path), value.Location, service.Warnings)
             {
-                variables[name] = Fill(service, name, text);
+                IsRaw = true,
+                Decrypts = entry?.Flag(SopsFile.DecryptKey),
+            };
+            var content = ReadFile(value.Location, path, isRequired && !file.IsReplaced);
+            foreach (var (name, text) in file.AddTo(ofFiles, content, files.Files, valueOf))
+            {
+                NoteIfEmpty(service, name, text);
                 if (!isRaw && (text is ['"' or '\'', ..] || text.Contains(" #", StringComparison.Ordinal) || text.Contains("${", StringComparison.Ordinal)))
                 {
                     service.Warnings.Note(value.Location, $"env_file: quotes, comments and ${{…}} stay in the value of {name}; \"swarmctl compose up\" reads {path} as Compose does");
@@ -32,36 +38,39 @@ internal sealed class EnvironmentReader(StackDirectory files, Func<string, strin
             }
         }
 
-        foreach (var (name, text) in service.Pairs("environment"))
+        var own = service.Pairs("environment").ToList();
+        ofFiles.UseAllExcept(own.Select(pair => pair.Name));
+        var variables = ofFiles.Values.ToDictionary(pair => pair.Key, string? (pair) => pair.Value);
+        foreach (var (name, text) in own)
         {
-            variables[name] = Fill(service, name, text);
+            NoteIfEmpty(service, name, text);
+
+            // A variable without a value takes its local value. If it is not set locally, only its name is passed on.
+            variables[name] = text ?? valueOf(name);
         }
 
         return variables.Select(v => v.Value is null ? v.Key : $"{v.Key}={v.Value}").Order(StringComparer.Ordinal);
     }
 
-    // A variable without a value takes its local value. If it is not set locally, only its name is passed on.
-    private string? Fill(MapReader service, string name, string? text)
+    private void NoteIfEmpty(MapReader service, string name, string? text)
     {
-        if (text?.Length == 0 && valueOf(name) is { Length: > 0 })
+        if (text?.Length == 0 && service.Warnings.Variables.Log.Capture(() => valueOf(name)).Result is { Length: > 0 })
         {
             service.NoteCorrection(service.Location, $"environment: {name} stays empty although it is set here");
         }
-
-        return text ?? valueOf(name);
     }
 
-    private List<string> ReadFile(SourceLocation location, string path, bool isRequired)
+    private byte[]? ReadFile(SourceLocation location, string path, bool isRequired)
     {
         try
         {
-            return [.. new Grammars.Variables(valueOf).ParseFile("env_file", path, TextFiles.Decode("env_file", path, files.Read(path, LargestFile)))];
+            return files.Read(path, LargestFile);
         }
         catch (FileNotFoundException) when (!isRequired)
         {
-            return [];
+            return null;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidValueException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new StackFileException(location, $"env_file: {e.Message}");
         }

@@ -28,6 +28,9 @@ public sealed record Stack(
 
     /// <summary>Such as Production; empty if the files name none.</summary>
     public string Environment { get; init; } = "";
+
+    /// <summary>Where the values of its variables are from; null if that is unknown.</summary>
+    public VariableReport? Variables { get; init; }
 }
 
 /// <summary>A network, secret or config of a stack.</summary>

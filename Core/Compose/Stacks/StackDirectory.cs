@@ -3,6 +3,8 @@ namespace SwarmOrleans.Compose.Stacks;
 /// <summary>Resolves the paths in all stack files relative to the first file's directory.</summary>
 internal sealed class StackDirectory(IStackFiles files, string firstStackFile)
 {
+    public IStackFiles Files => files;
+
     /// <summary>Resolves paths as for a file in <paramref name="directory"/>.</summary>
     public static StackDirectory At(IStackFiles files, string directory) => new(files, Path.Combine(directory, "compose.yaml"));
 

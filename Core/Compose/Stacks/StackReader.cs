@@ -16,18 +16,21 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
 {
     private const int LargestConfig = 1_024_000;
 
-    private readonly Interpolation _variables = new(valueOf) { IsForStack = true };
-
     private StackDirectory? _home;
 
     /// <summary>The variables that the files have asked for.</summary>
-    public IReadOnlyCollection<string> UsedVariables => _variables.Used;
+    public IReadOnlyCollection<string> UsedVariables => Interpolation.Used;
 
     /// <summary>Those of them in whose place there is nothing, since they are not set.</summary>
-    public IReadOnlyCollection<string> MissingVariables => _variables.Missing;
+    public IReadOnlyCollection<string> MissingVariables => Interpolation.Missing;
 
     /// <summary>False to validate only: secrets and configs stay empty.</summary>
     internal bool ReadsContent { get; init; } = true;
+
+    /// <summary>Collects the problems of stack files, and the sources of their variables.</summary>
+    internal Warnings Warnings { get; init; } = new();
+
+    private Interpolation Interpolation => field ??= new(valueOf) { IsForStack = true, Log = Warnings.Variables.Log };
 
     /// <summary>Reads files of which later ones add to earlier ones, or take their place.</summary>
     /// <param name="contents">Name and content of each; at least one.</param>
@@ -35,7 +38,7 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
     public Stack Read(IReadOnlyList<(string File, byte[] Content)> contents)
     {
         ArgumentNullException.ThrowIfNull(contents);
-        return Read(new MapReader(StackMerge.Read(contents), _variables, new Warnings()), new StackDirectory(files, contents[0].File));
+        return Read(new MapReader(StackMerge.Read(contents), Interpolation, Warnings), new StackDirectory(files, contents[0].File));
     }
 
     /// <summary>Reads merged stack files or a loaded Compose project.</summary>
@@ -49,7 +52,11 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
         file.Refuse("include", "merge files by repeating -c, or use \"swarmctl compose up\"");
         var declared = new DeclaredObjects(stack, file);
         var reader = new ServiceReader(stack, declared, _home, valueOf);
-        var services = file.Named("services").Select(s => reader.Read(s.Name, file.MapOf($"services.{s.Name}", s.Value))).ToList();
+        var services = file.Named("services")
+            .Select(s => file.Warnings.Variables.Log.For(
+                StackNames.Service(stack, s.Name, file.IsProject),
+                () => reader.Read(s.Name, file.MapOf($"services.{s.Name}", s.Value))))
+            .ToList();
         file.End();
         declared.EndVolumes();
 
@@ -134,11 +141,33 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
 
         try
         {
-            return ByteString.CopyFrom(_home!.Read(file ?? throw new StackFileException(map.Location, $"the {kind} \"{declared.Key}\" has no file"), LargestConfig));
+            var content = _home!.Read(file ?? throw new StackFileException(map.Location, $"the {kind} \"{declared.Key}\" has no file"), LargestConfig);
+            return ByteString.CopyFrom(DecryptOnRequest(map, file, content));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new StackFileException(map.Location, $"cannot read the file of {kind} \"{declared.Key}\": {e.Message}");
         }
+    }
+
+    // An application may decrypt its own files.
+    private byte[] DecryptOnRequest(MapReader map, string path, byte[] content)
+    {
+        var isRequested = map.Flag(SopsFile.DecryptKey);
+        var encrypted = SopsFile.Recognize(path, content);
+        if (isRequested == true)
+        {
+            var file = encrypted ?? throw new IOException($"{SopsFile.DecryptKey}: {path} is not encrypted with SOPS");
+            return files.Decrypt(file, file.Format);
+        }
+
+        if (isRequested is null && encrypted is not null)
+        {
+            map.Warnings.Note(
+                map.Location,
+                $"{path} stays encrypted with SOPS; set {SopsFile.DecryptKey} to true, or to false if you want that");
+        }
+
+        return content;
     }
 }

@@ -16,9 +16,13 @@ public static class StackText
 
     /// <summary>Validates the files, and resolves variables, environment files and paths, so that the output deploys to the same result from any directory.</summary>
     /// <exception cref="StackFileException">A file is invalid.</exception>
-    public static string Write(IReadOnlyList<(string File, byte[] Content)> contents, IStackFiles files, Func<string, string?> valueOf)
+    internal static string Write(
+        IReadOnlyList<(string File, byte[] Content)> contents, IStackFiles files, VariableScope scope)
     {
-        var stack = new StackReader("stack", files, valueOf) { ReadsContent = false }.Read(contents);
+        var valueOf = scope.ValueOf;
+        var warnings = new Warnings { Variables = scope };
+        var reader = new StackReader("stack", files, valueOf) { ReadsContent = false, Warnings = warnings };
+        var stack = reader.Read(contents);
         var home = new StackDirectory(files, contents[0].File);
         var variables = new Interpolation(valueOf) { IsForStack = true };
         var file = WithVariables.Aggregate(StackMerge.Read(contents), (map, key) => map.Rewrite(key, variables.Apply))

@@ -1,3 +1,4 @@
+using SwarmOrleans.Compose.Variables;
 using SwarmOrleans.Compose.Yaml;
 
 namespace SwarmOrleans.Compose.Stacks;
@@ -15,7 +16,10 @@ internal sealed class Warnings
     public IReadOnlyDictionary<string, SourceLocation> IgnoredAt => _ignored;
 
     /// <summary>The unset variables that a Compose project refers to.</summary>
-    public HashSet<string> MissingVariables { get; } = new(StringComparer.Ordinal);
+    public HashSet<string> MissingVariables => Variables.Missing;
+
+    /// <summary>Collects the sources of the variables.</summary>
+    public VariableScope Variables { get; init; } = new(new VariableSources(_ => null), "");
 
     /// <summary>Values that mean something else than they seem to, with their places.</summary>
     public IReadOnlyList<string> Notes => [.. _notes.Keys];

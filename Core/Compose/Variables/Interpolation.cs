@@ -1,4 +1,5 @@
 using System.Text;
+using Source = SwarmOrleans.Contracts.VariableOrigin.Types.Source;
 
 namespace SwarmOrleans.Compose.Variables;
 
@@ -24,6 +25,12 @@ internal sealed class Interpolation(Func<string, string?> valueOf)
 
     /// <summary>An unset <c>$NAME</c> inside a default stays as it is written: stack files have password hashes there.</summary>
     public bool IsForStack { get; init; }
+
+    /// <summary>More variables may be set later, so a required one may be missing.</summary>
+    public bool IsPartial { get; init; }
+
+    /// <summary>The log that the lookups write to.</summary>
+    public VariableLog Log { get; init; } = new();
 
     /// <summary>The text that interpolates to <paramref name="text"/>.</summary>
     public static string Escape(string text) => text.Replace("$", "$$", StringComparison.Ordinal);
@@ -101,11 +108,21 @@ internal sealed class Interpolation(Func<string, string?> valueOf)
         return rest switch
         {
             ['-' or '?', ..] when isSet => value!,
+            ['?', ..] when IsPartial => "",
+            ['-', .. var word] when value is null => Default(name, word, note, depth),
             ['-', .. var word] => Expand(word, note, depth + 1),
             ['+', .. var word] => isSet ? Expand(word, note, depth + 1) : "",
             ['?', .. var word] => throw new FormatException($"the variable {name} must be set{(word.Length > 0 ? $": {Expand(word, note, depth + 1)}" : "")}"),
             _ => throw Invalid($"${{{inner}}}"),
         };
+    }
+
+    private string Default(string name, string word, Action<string>? note, int depth)
+    {
+        Log.Found(name);
+        var text = Expand(word, note, depth + 1);
+        Log.Add(new VariableUse(name, text.Length > 0 ? Source.Default : Source.Unset));
+        return text;
     }
 
     private string ValueOrNothing(string name)

@@ -10,7 +10,8 @@ internal static class TreeInterpolation
     {
         try
         {
-            return variables.Apply(scalar.Text) is var text && text != scalar.Text ? scalar with { Text = text, IsQuoted = true } : scalar;
+            var text = variables.Log.At(scalar.Location, () => variables.Apply(scalar.Text));
+            return text != scalar.Text ? scalar with { Text = text, IsQuoted = true } : scalar;
         }
         catch (FormatException e)
         {

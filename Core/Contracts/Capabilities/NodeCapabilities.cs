@@ -162,6 +162,9 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Annotations?.Labels.ContainsKey(SettingLabelPrefix + "explicit-start") == true,
     };
 
+    /// <summary>Managers store the variables of stacks, and refuse deployments that would empty one.</summary>
+    public static NodeCapability StoredVariables { get; } = new("stored-variables", "stored variables");
+
     /// <summary>Nodes export their telemetry through managers.</summary>
     public static NodeCapability TelemetryExport { get; } = new("telemetry-export", "--telemetry");
 
@@ -273,6 +276,7 @@ public static class NodeCapabilities
         EarlierRoutes,
         Readiness,
         Environments,
+        StoredVariables,
         TelemetryExport,
         AccessLog,
         PeerProbes,

@@ -27,6 +27,8 @@ internal static class ServiceAdmission
         EarlierRouteRule.Apply,
 
         // These refuse what cannot work.
+        VariableRules.RequireValues,
+        VariableRules.RequireStoredValues,
         SpecRules.RequireSupport,
         SpecRules.LinkDependencies,
         SpecRules.RequireVolumes,

@@ -56,6 +56,8 @@ public static class AuditRecords
             RollBackStackRequest r => $"stack {r.Name}",
             DeleteSavedLogsRequest r => $"stack {r.Stack}",
             ListReleasesRequest r => $"stack {r.Stack}",
+            ListVariablesRequest r => $"stack {r.Stack}",
+            UpdateVariablesRequest r => $"stack {r.Stack}",
             StartServicesRequest r => Join(r.ServiceIds.Select(id => Name(view, ObjectKind.Service, id))),
             GrantsRequest r => $"stack {r.Stack}",
             AdoptStackRequest r => $"stack {r.Stack}",
@@ -98,6 +100,8 @@ public static class AuditRecords
         (GrantsRequest r, _) => Join(r.Grants.Select(g => $"{g.Kind.Word()} {g.Value}")),
         (_, DeployStackResponse r) => Summary(r.Changes),
         (_, RemoveStackResponse r) => Summary(r.Changes),
+        (_, UpdateVariablesResponse r) =>
+            Join([.. r.AddedNames, .. r.ChangedNames, .. r.RemovedNames.Select(name => $"removed {name}")]),
         (_, PushImageResponse r) => r.Reference,
         (_, RemoveImagesResponse r) => Join(r.Removed),
         (_, AdoptStackResponse r) => Join(r.Objects),

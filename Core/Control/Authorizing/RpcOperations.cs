@@ -54,6 +54,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "SeededVolumes", "ListSeededFiles ReseedVolume"),
         (Operation.Write, Ours + "SwarmHistory", "DeleteSavedLogs"),
         (Operation.Write, Ours + "TelemetryRelay", "TryTelemetry"),
+        (Operation.Write, Ours + "VariableControl", "ListVariables UpdateVariables"),
 
         (Operation.Exec, Ours + "TaskExec", "Exec Run Copy PortForward"),
         (Operation.Exec, Ours + "LocalVolumeControl", "BackupLocalVolume RestoreLocalVolume"),

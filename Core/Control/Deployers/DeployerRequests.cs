@@ -83,6 +83,7 @@ public static class DeployerRequests
         RemoveStackRequest r => scope.WriteStack(r.Name, _ => true),
         RollBackStackRequest r => scope.WriteStack(r.Name, item => item is not (Secret or Config)),
         ListReleasesRequest r => scope.ReadStack(r.Stack),
+        ListVariablesRequest r => scope.ReadStack(r.Stack),
         GetReleaseRequest r => scope.View.Find<Release>(r.ReleaseId) is { } found ? scope.ReadStack(found.Stack) : null,
         LocalVolumeRequest r when action == "RemoveLocalVolume" => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
         SubscribeLogsRequest { Selector: { NodeIds.Count: 0 } selector } =>

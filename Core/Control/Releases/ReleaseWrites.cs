@@ -81,6 +81,7 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
         };
         transaction.RequireKeyFree(ObjectKind.Release, StoreKeys.ReleaseNumber(release.Stack, release.Number));
         ImageCommits.Record(view, release, specs, request.Note);
+        VariableOrigins.Record(view, release, specs, request, written);
         transaction.Create(release).Create(specs);
         UpdateHistory(transaction, release);
         return release;
@@ -108,6 +109,7 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
             if (release.Id == last!.Id)
             {
                 ImageCommits.Amend(view, next, request.Note);
+                VariableOrigins.Amend(view, next, request);
             }
 
             if (!next.Equals(release))

@@ -76,6 +76,7 @@ public static class ManagerCapabilities
         : capability == NodeCapabilities.SafeRollbacks && view.All<Service>().Any(s => s.SkippedRun is not null)
             ? "a migration that was rolled back"
         : capability == NodeCapabilities.Admission && view.Count<StackOrder>() > 0 ? "the swarm"
+        : capability == NodeCapabilities.StoredVariables && view.Count<StackVariables>() > 0 ? "the swarm"
         : capability == NodeCapabilities.Releases && view.Count<Release>() > 0 ? "the swarm"
         : capability == NodeCapabilities.RequestVerdicts && view.All<Service>().Any(RequestVerdicts.IsOpen)
             ? "a release"

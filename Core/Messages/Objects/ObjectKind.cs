@@ -95,4 +95,7 @@ public enum ObjectKind
 
     /// <summary>The order in which the changes of a stack began.</summary>
     StackOrder = 50,
+
+    /// <summary>The variables that are stored with a stack.</summary>
+    StackVariables = 51,
 }

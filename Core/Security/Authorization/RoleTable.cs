@@ -26,6 +26,7 @@ public static class RoleTable
         ["swarmorleans.v1.Explainer/"] = Callers.Manager,
         ["swarmorleans.v1.Stacks/"] = Callers.Manager,
         ["swarmorleans.v1.ReleaseControl/"] = Callers.Manager,
+        ["swarmorleans.v1.VariableControl/"] = Callers.Manager,
         ["swarmorleans.v1.ServiceLifecycle/"] = Callers.Manager,
         ["swarmorleans.v1.ProjectDirectories/"] = Callers.Manager,
         ["swarmorleans.v1.SeededVolumes/"] = Callers.Manager,

@@ -11,9 +11,9 @@ internal static class StateFormat
     /// The format that this release writes. Increment it for any change that earlier releases would misread.
     /// 1: has no file. 2: long log entries lie in parts. 3: the store has tables for local volumes.
     /// 4: tasks can be lost, volumes have identities, and the store has tables for releases, notifications
-    /// and off-site backups. 5: the store has a table for the order of deployments.
+    /// and off-site backups. 5: the store has a table for the order of deployments. 6: and one for variables.
     /// </summary>
-    public const int Current = 5;
+    public const int Current = 6;
 
     private const int First = 1;
 

@@ -48,6 +48,7 @@ internal static class ObjectCodec
         ObjectKind.BackupRecord => BackupRecord.Parser.ParseFrom(content),
         ObjectKind.VolumeRestore => VolumeRestore.Parser.ParseFrom(content),
         ObjectKind.StackOrder => StackOrder.Parser.ParseFrom(content),
+        ObjectKind.StackVariables => StackVariables.Parser.ParseFrom(content),
         ObjectKind.Recovery => Recovery.Parser.ParseFrom(content),
         _ => throw new InvalidDataException($"object kind {(int)kind} is not known to this version"),
     };

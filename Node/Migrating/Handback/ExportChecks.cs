@@ -60,6 +60,7 @@ internal static class ExportChecks
             (cluster.StackGrants.Count > 0, "deployers' grants"),
             (view.IngressConfig is not null, "the ingress proxy's settings and certificates"),
             (view.Count<NotificationChannel>() > 0, "notification channels, so nobody is told of problems"),
+            (view.Count<StackVariables>() > 0, "stored variables; save them with \"compose env ls --show-values\""),
             (view.Count<BackupTarget>() > 0, "off-site backups, so volumes are no longer backed up"),
             (view.Count<VolumeClaim>() > 0, "volume claims, so a task may be rescheduled away from its local volume"),
         ];

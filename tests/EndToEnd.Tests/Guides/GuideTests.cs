@@ -23,6 +23,7 @@ public sealed partial class GuideTests : LabTest
     [InlineData("docs/guides/placement.md")]
     [InlineData("docs/guides/rolling-updates.md")]
     [InlineData("docs/guides/secrets.md")]
+    [InlineData("docs/guides/variables.md")]
     public async Task Commands_PrintWhatThePageShows(string page)
     {
         await StartAsync(Options, "curl", "docker-init");

@@ -80,6 +80,7 @@ public sealed class OffsiteBackupTests : BackupLabTest
         await Swarm.UntilReadyAsync(lost);
         await lost.WriteAsync("shop/token", "hunter2");
         await lost.WriteAsync("shop/site.conf", "key=1");
+        await CtlAsync("compose -p shop env set KEY=sesame");
         await DeployAsync(Project);
         var task = Assert.Single(await Swarm.UntilRunningAsync("shop_db"));
         await lost.InsideAsync("shop_db", "echo Ada > /data/rows");
@@ -104,6 +105,7 @@ public sealed class OffsiteBackupTests : BackupLabTest
         await Wait.UntilAsync("db runs", async () => (await spare.Engine.ContainersAsync("shop_db")).Length == 1);
         Assert.Equal("Ada\nhunter2", await spare.InsideAsync("shop_db", "cat /data/rows /run/secrets/token"));
         Assert.Equal("key=1", await spare.InsideAsync("shop_db", "cat /etc/site.conf"));
+        Assert.Contains("KEY=\"sesame\"", await CtlAsync("compose -p shop env ls --show-values"));
         Assert.Equal(spare.Name, Assert.Single(await Swarm.NodesAsync()).Description.Hostname);
         await Wait.UntilAsync("the recovery is done", async () => !(await ListAsync()).IsRecovering);
         await CtlAsync("backup ls");

@@ -211,6 +211,7 @@ public abstract class MonitoredTest : IManagerHealth
             new ReleaseService(new StackReleases(Store, _ids, time), planner),
             new IngressService(Store, new IngressSettings(Store, time), new ProxyStatuses(Store, Machines, time)),
             new LifecycleService(new ServiceCommandWrites(Store)),
+            new VariableService(new StoredVariables(Store, time)),
             new LoginService(new UserLogins(Store, time)),
             new AccessService(new AccessTokens(Store, _ids, time)),
             new NotificationService(new ChannelWrites(Store, _ids), Machines, _ids, time),

@@ -32,7 +32,7 @@ internal static class ComposeBuildCommand
         command.SetAction(async (result, cancellationToken) =>
         {
             var named = result.GetValue(services)!;
-            var project = (await input.OpenAsync(result, named, cancellationToken)).Read(readsContent: false);
+            var project = (await input.OpenAnywhereAsync(result, named, cancellationToken)).Read(readsContent: false);
             StackReport.Warn(globals, project.Stack.Notes.Concat(project.Unsupported));
             IEnumerable<string> keys = named.Length == 0 || result.GetValue(withDependencies)
                 ? project.Services.Selected

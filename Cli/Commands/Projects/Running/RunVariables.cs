@@ -19,6 +19,12 @@ internal static class RunVariables
 
         foreach (var (file, content) in await ArgumentFiles.ReadAsync(globals, files, cancellationToken))
         {
+            if (SopsFile.Recognize(file, content) is not null)
+            {
+                throw new CommandException(
+                    $"--env-from-file: {file} is encrypted with SOPS; pass it through \"sops exec-file\"");
+            }
+
             var variables = new DotEnv(name => values.GetValueOrDefault(name));
             variables.Read(file, content);
             foreach (var (name, value) in variables.Values)

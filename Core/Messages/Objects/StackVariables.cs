@@ -1,0 +1,6 @@
+namespace SwarmOrleans.Contracts;
+
+public sealed partial class StackVariables : IStoreObject
+{
+    ObjectKind IStoreObject.Kind => ObjectKind.StackVariables;
+}
