@@ -25,6 +25,16 @@ internal sealed record Edit(string Service = "web")
 
     public string? Label { get; init; }
 
+    /// <summary>A setting label without its prefix, such as <c>min-ready=1</c>.</summary>
+    public string? Setting { get; init; }
+
+    public string SettingKey => $"swarmorleans.{Setting?.Split('=')[0]}";
+
+    public string? SettingValue => Setting?.Split('=', 2)[1];
+
+    /// <summary>Published for port 80.</summary>
+    public uint? Port { get; init; }
+
     public bool RollsBack { get; init; }
 
     public bool Removes { get; init; }
@@ -34,6 +44,8 @@ internal sealed record Edit(string Service = "web")
 
     public string Name => $"shop_{Service}";
 
+    private string SettingEntry => Setting is null ? "" : $"{SettingKey}: '{SettingValue}', ";
+
     public Edit Over(Edit? earlier) => this with
     {
         Image = Image ?? earlier?.Image ?? "good:1",
@@ -42,6 +54,8 @@ internal sealed record Edit(string Service = "web")
         Megabytes = Megabytes ?? earlier?.Megabytes ?? 10,
         Policy = Policy ?? earlier?.Policy ?? "require",
         Label = Label ?? earlier?.Label,
+        Setting = Setting ?? earlier?.Setting,
+        Port = Port ?? earlier?.Port,
         Keys = Keys ?? earlier?.Keys,
     };
 
@@ -49,10 +63,12 @@ internal sealed record Edit(string Service = "web")
           {{Service}}:
             image: {{Image}}
             {{Keys}}
+            {{(Port is null ? "" : $"ports: ['{Port}:80']")}}
             deploy:
+              mode: {{(Service == "job" ? "replicated-job" : "replicated")}}
               replicas: {{Replicas}}
-              labels: {swarmorleans.volume-affinity: {{Policy}}, {{Label}} }
-              restart_policy: {condition: {{(Service == "migrate" ? "none" : "any")}} }
+              labels: {swarmorleans.volume-affinity: {{Policy}}, {{SettingEntry}}{{Label}} }
+              restart_policy: {condition: {{(Service is "migrate" or "job" ? "none" : "any")}} }
               placement: {constraints: [{{Constraint}}]}
               resources: {reservations: {memory: {{Megabytes}}M} }
 

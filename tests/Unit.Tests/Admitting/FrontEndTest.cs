@@ -67,6 +67,17 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
     /// <summary>Runs once, when the next deployment has begun and is about to be sent.</summary>
     private protected Func<Task>? DuringBuild { get; set; }
 
+    /// <summary>The rest of the file, after its services.</summary>
+    private protected string Footer { get; set; } = "volumes: {data: }";
+
+    /// <summary>How much virtual time passes after each change.</summary>
+    private protected int SettleSeconds { get; set; } = 40;
+
+    private protected bool Prunes { get; set; } = true;
+
+    /// <summary>Each change that has a dry run is preceded by it, and must give the same warnings.</summary>
+    private protected bool ComparesDryRuns { get; set; }
+
     private ServicePlanner Planner => field ??= new(Store, new RandomIdSource(new Random(9)), Swarm.Time);
 
     private string Socket => Path.Combine(StateDirectory, "api.sock");
@@ -98,11 +109,12 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
         }
 
         var services = string.Concat(_file.Values.Where(edit => !edit.Removes).Select(edit => edit.ToYaml()));
-        await File.WriteAllTextAsync(FilePath, $"version: '3.9'\nservices:\n{services}volumes: {{data: }}\n", Stop);
-        var answer = await RunAsync(Front == FrontEnd.Stack
-            ? $"stack deploy shop -c {FilePath} --prune --detach"
-            : $"compose -p shop -f {FilePath} up --no-wait --no-push-local --resolve-image never --remove-orphans");
-        await PassAsync(40);
+        await File.WriteAllTextAsync(FilePath, $"version: '3.9'\nservices:\n{services}{Footer}\n", Stop);
+        var answer = await PlanAndRunAsync(Front == FrontEnd.Stack
+            ? $"stack deploy shop -c {FilePath} --prune={Prunes} --detach"
+            : $"compose -p shop -f {FilePath} up --no-wait --no-push-local --resolve-image never "
+                + $"--remove-orphans={Prunes}");
+        await PassAsync(SettleSeconds);
         return answer;
     }
 
@@ -111,17 +123,19 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
     {
         var answer = await (Front switch
         {
-            FrontEnd.Compose when edit.RollsBack => RunAsync("compose -p shop rollback --detach"),
+            FrontEnd.Compose when edit.RollsBack => PlanAndRunAsync("compose -p shop rollback --detach"),
             FrontEnd.Compose when edit.Replicas is { } replicas =>
                 RunAsync($"compose -p shop -f {FilePath} scale {edit.Service}={replicas}"),
-            FrontEnd.Stack when edit.RollsBack => RunAsync("stack rollback shop --detach"),
+            FrontEnd.Stack when edit.RollsBack => PlanAndRunAsync("stack rollback shop --detach"),
             FrontEnd.Compose or FrontEnd.Stack => DeployAsync(edit),
+            FrontEnd.Service when edit is { RollsBack: false, Removes: false, Replicas: null } =>
+                PlanAndRunAsync($"service {ArgumentsOf(edit)}"),
             FrontEnd.Service => RunAsync($"service {ArgumentsOf(edit)}"),
             FrontEnd.Console => InConsoleAsync(edit),
             FrontEnd.DockerApi => ByDockerApiAsync(edit),
             _ => BySdkAsync(edit),
         });
-        await PassAsync(40);
+        await PassAsync(SettleSeconds);
         return answer;
     }
 
@@ -145,6 +159,23 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
         }
     }
 
+    private protected async Task<Answer> PlanAndRunAsync(string line)
+    {
+        var plan = ComparesDryRuns && DuringBuild is null ? await RunAsync($"{line} --dry-run") : null;
+        var answer = await RunAsync(line);
+
+        // After a wait, the situation is another one.
+        if (plan is not null && !answer.Text.Contains("Waiting for the running", StringComparison.Ordinal))
+        {
+            Assert.Equal(WarningsOf(plan), WarningsOf(answer));
+        }
+
+        return answer;
+
+        static IEnumerable<string> WarningsOf(Answer answer) =>
+            answer.Text.Split('\n').Where(text => text.Split(':')[0] is "Warning" or "Error");
+    }
+
     private static string ArgumentsOf(Edit edit) => edit switch
     {
         { RollsBack: true } => $"rollback {edit.Name}",
@@ -153,6 +184,8 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
         { Constraint: { } constraint } => $"update {edit.Name} --constraint-add {constraint}",
         { Megabytes: { } size } => $"update {edit.Name} --reserve-memory {size}MiB",
         { Policy: { } policy } => $"update {edit.Name} --label-add {PolicyLabel}={policy}",
+        { Setting: not null } => $"update {edit.Name} --label-add {edit.SettingKey}={edit.SettingValue}",
+        { Port: { } port } => $"update {edit.Name} --publish-add {port}:80",
         _ => $"update {edit.Name} --image {edit.Image}",
     };
 
@@ -202,7 +235,17 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
         if (_http is null)
         {
             var options = new EngineApiOptions { Sockets = [Socket], Random = new Random(1) };
-            var manager = new LoopbackInvoker(Api(Planner));
+
+            // The server's threads lack the test's context.
+            var observer = SwarmOrleans.Control.ServiceAdmission.Observer.Value;
+            var manager = new LoopbackInvoker(Api(Planner))
+            {
+                Before = _ =>
+                {
+                    SwarmOrleans.Control.ServiceAdmission.Observer.Value = observer;
+                    return Task.CompletedTask;
+                },
+            };
             await StartAsync(EngineApiServer.Build(options, manager, this, null!, NullLoggerFactory.Instance));
             _http = new HttpClient(UnixSocketHandler.To(Socket)) { BaseAddress = new Uri("http://docker") };
         }
@@ -216,6 +259,9 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
         Set(task["Resources"]!["Reservations"]!, "MemoryBytes", edit.Megabytes << 20);
         Set(spec["Labels"]!, PolicyLabel, edit.Policy);
         Set(task["Placement"]!, "Constraints", edit.Constraint is null ? null : new JsonArray(edit.Constraint));
+        Set(spec["Labels"]!, edit.SettingKey, edit.SettingValue);
+        var endpoint = $$"""{"Ports": [{"TargetPort": 80, "PublishedPort": {{edit.Port}} }]}""";
+        Set(spec, "EndpointSpec", edit.Port is null ? null : JsonNode.Parse(endpoint));
         var query = $"version={service["Version"]!["Index"]}&rollback={(edit.RollsBack ? "previous" : "")}";
         return edit.Removes
             ? await SendAsync("DELETE", path)
@@ -252,7 +298,30 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
             return new Answer(true, string.Join('\n', removed.Warnings));
         }
 
+        try
+        {
+            var updated = await client.Control.UpdateServiceAsync(SdkRequestOf(edit, service), options);
+            return new Answer(true, string.Join('\n', updated.Warnings));
+        }
+        catch (RpcException e)
+        {
+            return new Answer(false, e.Status.Detail);
+        }
+    }
+
+    private static SdkMessages.UpdateServiceRequest SdkRequestOf(Edit edit, SdkMessages.Service service)
+    {
         var spec = service.Spec;
+        if (edit.SettingValue is { } value)
+        {
+            spec.Annotations.Labels[edit.SettingKey] = value;
+        }
+
+        if (edit.Port is { } port)
+        {
+            spec.Endpoint = new() { Ports = { new SdkMessages.PortConfig { TargetPort = 80, PublishedPort = port } } };
+        }
+
         var reserved = spec.Task.Resources.Reservations;
         spec.Task.Container.Image = edit.Image ?? spec.Task.Container.Image;
         spec.Replicated.Replicas = edit.Replicas ?? spec.Replicated.Replicas;
@@ -267,8 +336,7 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
             request.Intent = SdkMessages.ChangeIntent.Rollback;
         }
 
-        var updated = await client.Control.UpdateServiceAsync(request, options);
-        return new Answer(true, string.Join('\n', updated.Warnings));
+        return request;
     }
 
     private protected sealed record Answer(bool IsAccepted, string Text);

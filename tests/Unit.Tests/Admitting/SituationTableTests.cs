@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 using SwarmOrleans.Testing;
 
@@ -8,16 +9,19 @@ namespace SwarmOrleans.Tests.Unit.Admitting;
 /// Every situation runs through every front end, as the harmful change and as its harmless neighbour. A front end has
 /// the row's outcome unless the row states another, with the reason.
 /// </summary>
-public sealed class SituationTableTests : FrontEndTest
+public sealed partial class SituationTableTests : FrontEndTest
 {
     private const string Volume = "volumes: ['data:/data']";
     private const string Migrated = "swarmorleans.depends-on: 'shop_migrate:completed'";
     private const string SwarmKitRules = "the Docker API keeps SwarmKit's rules";
     private const string NoIntent = "a request without an intent is not refused for this";
 
-    private static readonly Difference NoField = new(FrontEnd.Console, null, "the console cannot edit this setting");
+    private static Difference NoField => new(FrontEnd.Console, null, "the console cannot edit this setting");
 
-    private static readonly Dictionary<string, Row> Table = new()
+    private static Dictionary<string, Row> Table =>
+        field ??= new([.. RolloutRows, .. SettingRows, .. DataRows, .. CommandRows]);
+
+    private static Dictionary<string, Row> RolloutRows => new()
     {
         ["paused node"] = new(t => t.PausedNodeAsync(), "good:1, said, listed", "good:2"),
         ["constraint"] = new(t => t.ConstraintAsync(), "a, said, listed", "b", NoField),
@@ -67,20 +71,26 @@ public sealed class SituationTableTests : FrontEndTest
 
     private bool _isHarmful;
 
-    public static MatrixTheoryData<string, FrontEnd, bool> Cells =>
-        new(Table.Keys, Enum.GetValues<FrontEnd>(), [true, false]);
+    public static TheoryData<string, FrontEnd, bool> Cells =>
+    [
+        .. from row in Table
+           from front in row.Value.Fronts
+           from isHarmful in (bool[])[true, false]
+           select (row.Key, front, isHarmful),
+    ];
 
     private string Node => string.Join(' ', Swarm.Serving("web").Select(task => task.NodeId));
 
     [Theory]
     [MemberData(nameof(Cells))]
-    [Covers("ADM-1", "ADM-2", "ADM-3", "ADM-4", "UPD-21", "UPD-22")]
+    [Covers("ADM-1", "ADM-2", "ADM-3", "ADM-4", "ADM-5", "UPD-21", "UPD-22")]
     public async Task Situation_HasItsOutcome(string situation, FrontEnd front, bool isHarmful)
     {
         var row = Table[situation];
         var difference = row.Differences.SingleOrDefault(other => other.Front == front);
         Assert.NotEqual("", difference?.Reason);
         Front = front;
+        ComparesDryRuns = true;
         _isHarmful = isHarmful;
 
         var outcome = await row.RunAsync(this);
@@ -94,6 +104,37 @@ public sealed class SituationTableTests : FrontEndTest
             Assert.Equal(isHarmful ? difference?.Outcome ?? row.Harmful : row.Harmless, outcome);
         }
     }
+
+    [Fact]
+    public async Task EveryRule_ActsInARow()
+    {
+        var idle = ServiceAdmission.Rules.ToHashSet();
+        ServiceAdmission.Observer.Value = (rule, proposal, admitted) =>
+        {
+            // A rule that throws has acted too.
+            var wasIdle = idle.Remove(rule);
+            var before = wasIdle ? EffectsOf(proposal, admitted) : "";
+            rule(proposal, admitted);
+            if (wasIdle && EffectsOf(proposal, admitted) == before)
+            {
+                idle.Add(rule);
+            }
+        };
+
+        // One front end of each row, then the next, until all rules have acted.
+        var cells = Table.Values.SelectMany(row => row.Fronts.Select((front, round) => (row, front, round)));
+        foreach (var (row, front, _) in cells.OrderBy(cell => cell.round).TakeWhile(_ => idle.Count > 0))
+        {
+            await using var test = new SituationTableTests { Front = front, _isHarmful = true };
+            await row.RunAsync(test);
+        }
+
+        var names = idle.Select(rule => $"{rule.Method.DeclaringType!.Name}.{rule.Method.Name}");
+        Assert.True(idle.Count == 0, $"these rules act in no row: {string.Join(", ", names)}");
+    }
+
+    private static string EffectsOf(Proposal proposal, Admitted admitted) =>
+        $"{admitted.Warnings.Count} {admitted.Transaction.Count} {string.Concat(proposal.Services)}";
 
     // The state, whether the front end has said the words, and whether status lists the kind of problem.
     private string Outcome(string state, Answer answer, string words, string kind = "") => state
@@ -178,11 +219,7 @@ public sealed class SituationTableTests : FrontEndTest
 
     private async Task<string> FailedRevisionAsync()
     {
-        foreach (var image in (string[])["good:1", _isHarmful ? "missing:2" : "good:2", "good:3"])
-        {
-            await DeployAsync(new Edit { Image = image });
-        }
-
+        await DeployThreeVersionsAsync();
         Assert.True((await ChangeAsync(new() { RollsBack = true })).IsAccepted);
         return Swarm.Service("web").Spec.Task.Container.Image;
     }
@@ -246,7 +283,11 @@ public sealed class SituationTableTests : FrontEndTest
         Func<SituationTableTests, Task<string>> RunAsync,
         string Harmful,
         string Harmless,
-        params Difference[] Differences);
+        params Difference[] Differences)
+    {
+        /// <summary>All, unless the others have no such command.</summary>
+        public FrontEnd[] Fronts { get; init; } = Enum.GetValues<FrontEnd>();
+    }
 
     // Without an outcome, the front end cannot make the change.
     private sealed record Difference(FrontEnd Front, string? Outcome, string Reason);

@@ -1,0 +1,141 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Tests.Unit.Admitting;
+
+/// <summary>The situations of settings, routes and ports.</summary>
+public sealed partial class SituationTableTests
+{
+    private const string Silent = "asked";
+    private const string Warned = "asked, said";
+    private const string Refused = "asked, refused, said";
+    private const string Route = "route=shop.internal:80";
+    private const string Office = Route + ",allow=192.0.2.1";
+    private const string OwnRoute = "a deployment has both services in its hands";
+
+    private static Dictionary<string, Row> SettingRows => new()
+    {
+        ["min-ready blocks drains"] = Standing("drains and rebalancing wait", "min-ready=1", "min-ready=0"),
+        ["misspelled label"] = new(t => t.MisspelledLabelAsync(), Warned, Silent),
+        ["route without a proxy"] = Standing("are not served until", Route, null),
+        ["host access on no node"] = Standing("no node can run service", "privileged=true", "privileged=false"),
+        ["explicit start"] = Standing("explicit start", "explicit-start=true", null),
+        ["missing password file"] = Setting(Refused, "basic-auth:", Route + ",basic-auth=users", Route),
+        ["missing login route"] = Setting(Refused, "route of its own", Route + ",forward-auth=a.internal/", Route),
+        ["redirect loop"] = Setting(
+            Refused, "loop", "route=shop.internal,redirect=/docs", "route=shop.internal,redirect=docs.internal"),
+        ["route in use"] = Setting(
+            Refused, "already", Route, "route=a.internal:80", new Edit("other") { Setting = Route }),
+        ["dependency cycle"] = Setting(
+            Refused, "cycle", "depends-on=shop_other", Route, new Edit("other") { Setting = "depends-on=shop_web" }),
+        ["protection removed"] = Setting(
+            Warned, "loses its protection", Route, Office + ",sticky", new Edit { Setting = Office }),
+        ["protection bypassed"] = Setting(Warned, "bypasses the protection", Office, Route, new Edit { Port = 8080 }),
+        ["access to the swarm"] = new(t => t.SwarmAccessAsync(), Warned, Silent, NoField),
+        ["login route removed"] = new(
+            t => t.LoginRouteAsync(),
+            Warned,
+            Silent,
+            NoField,
+            new(FrontEnd.Compose, Refused, OwnRoute),
+            new(FrontEnd.Stack, Refused, OwnRoute)),
+        ["older manager"] = new(t => t.OlderManagerAsync(), Refused, Silent),
+        ["worker without readiness checks"] = new(
+            t => t.OlderWorkerAsync(NodeCapabilities.Readiness, "checks are skipped"), Warned, Silent),
+        ["worker without restarts in place"] = new(
+            t => t.OlderWorkerAsync(NodeCapabilities.Lifecycle, "instead of restarting it"),
+            Warned,
+            Silent,
+            new Difference(FrontEnd.Stack, Silent, "a stack's containers are always replaced")),
+        ["port in use"] = new(t => t.PortAsync(), Refused, Silent, NoField),
+        ["no ingress network"] = new(t => t.NoIngressAsync(), Refused, Silent, NoField),
+    };
+
+    // The service has the setting, and gets another image.
+    private static Row Standing(string words, string harmful, string? harmless) => new(
+        async t =>
+        {
+            t.SettleSeconds = 5;
+            await t.DeployAsync(new Edit { Setting = t._isHarmful ? harmful : harmless });
+            return await t.AskAsync(new() { Image = "good:2" }, words);
+        },
+        Warned,
+        Silent);
+
+    // The service gets the setting.
+    private static Row Setting(string outcome, string words, string harmful, string harmless, Edit? before = null) =>
+        new(
+            async t =>
+            {
+                t.SettleSeconds = 5;
+                Assert.True((await t.DeployAsync(new Edit(), before ?? new Edit())).IsAccepted);
+                return await t.AskAsync(new() { Setting = t._isHarmful ? harmful : harmless }, words);
+            },
+            outcome,
+            Silent,
+            NoField);
+
+    private async Task<string> AskAsync(Edit edit, string words)
+    {
+        // Only the answer counts.
+        SettleSeconds = 0;
+        return Outcome(Silent, await ChangeAsync(edit), words);
+    }
+
+    private void DowngradeIfHarmful(string node, string capability) =>
+        Change<Node>(node, older => older.Description.Capabilities.Remove(_isHarmful ? capability : ""));
+
+    private async Task<string> MisspelledLabelAsync()
+    {
+        await DeployAsync(new Edit { Label = _isHarmful ? "swarmorlean.backup: stop" : "swarmorleans.backup: stop" });
+        return await AskAsync(new() { Image = "good:2" }, "did you mean");
+    }
+
+    private async Task<string> SwarmAccessAsync()
+    {
+        const string Socket = "volumes: ['/run/docker.sock:/run/docker.sock']";
+        await DeployAsync(new Edit { Keys = _isHarmful ? Socket : "", Setting = "docker-socket=engine" });
+        return await AskAsync(new() { Setting = "docker-socket=swarm" }, "full control of the swarm");
+    }
+
+    private async Task<string> LoginRouteAsync()
+    {
+        var guarded = new Edit("other") { Setting = "route=a.internal:80,forward-auth=shop.internal/" };
+        await DeployAsync(new Edit { Setting = Route }, guarded);
+        var route = _isHarmful ? "route=b.internal:80" : Route + ",sticky";
+        return await AskAsync(new() { Setting = route }, "all requests");
+    }
+
+    private async Task<string> OlderManagerAsync()
+    {
+        await DeployAsync(new Edit { Replicas = 2, Setting = "min-ready=1" });
+        await DeployAsync(new Edit { Image = "good:2", Setting = "min-ready=0" });
+        DowngradeIfHarmful("a", "min-ready");
+        return await AskAsync(new() { RollsBack = true }, "upgrade swarmd");
+    }
+
+    private async Task<string> OlderWorkerAsync(NodeCapability capability, string words)
+    {
+        await DeployAsync(new Edit { Setting = "ready=80/health" });
+        AddNode("b");
+        DowngradeIfHarmful("b", capability.Name);
+        return await AskAsync(new() { Image = "good:2" }, words);
+    }
+
+    private async Task<string> PortAsync()
+    {
+        await DeployAsync(new Edit(), new Edit("other") { Port = 8080 });
+        return await AskAsync(new() { Port = _isHarmful ? 8080u : 8081u }, "already in use");
+    }
+
+    private async Task<string> NoIngressAsync()
+    {
+        await DeployAsync(new Edit());
+        if (_isHarmful)
+        {
+            Commit(new StoreTransaction().Remove(View.FindByName<Network>("ingress")!));
+        }
+
+        return await AskAsync(new() { Port = 8080 }, "ingress network");
+    }
+}
