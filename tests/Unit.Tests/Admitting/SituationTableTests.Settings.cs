@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Tests.Unit.Admitting;
@@ -30,6 +31,8 @@ public sealed partial class SituationTableTests
             Refused, "cycle", "depends-on=shop_other", Route, new Edit("other") { Setting = "depends-on=shop_web" }),
         ["protection removed"] = Setting(
             Warned, "loses its protection", Route, Office + ",sticky", new Edit { Setting = Office }),
+        ["protection of old tasks"] = new(t => t.OldProtectionAsync(), "protected", "open", NoField),
+        ["rollback to a recreated secret"] = new(t => t.RecreatedSecretAsync(), Warned, Silent),
         ["protection bypassed"] = Setting(Warned, "bypasses the protection", Office, Route, new Edit { Port = 8080 }),
         ["access to the swarm"] = new(t => t.SwarmAccessAsync(), Warned, Silent, NoField),
         ["login route removed"] = new(
@@ -89,6 +92,30 @@ public sealed partial class SituationTableTests
     {
         await DeployAsync(new Edit { Label = _isHarmful ? "swarmorlean.backup: stop" : "swarmorleans.backup: stop" });
         return await AskAsync(new() { Image = "good:2" }, "did you mean");
+    }
+
+    private async Task<string> OldProtectionAsync()
+    {
+        await DeployAsync(new Edit { Setting = Office });
+        var answer = await ChangeAsync(new() { Image = _isHarmful ? "deaf:2" : null, Setting = Route });
+        var state = ProxyItems.RoutesOf(Swarm.Service("web")).Single().IsProtected ? "protected" : "open";
+        return answer.IsAccepted ? state : "refused";
+    }
+
+    private async Task<string> RecreatedSecretAsync()
+    {
+        var spec = new SecretSpec { Annotations = new Annotations { Name = "key" } };
+        Create(new Secret { Id = "first", Spec = spec });
+        Footer = "secrets: {key: {external: true}}";
+        await DeployAsync(new Edit { Keys = "secrets: [key]" });
+        await DeployAsync(new Edit { Image = "good:2", Keys = "" });
+        if (_isHarmful)
+        {
+            Commit(new StoreTransaction().Remove<Secret>("first"));
+            Create(new Secret { Id = "second", Spec = spec.Clone() });
+        }
+
+        return await AskAsync(new() { RollsBack = true }, "created again");
     }
 
     private async Task<string> SwarmAccessAsync()

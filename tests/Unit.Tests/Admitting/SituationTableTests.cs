@@ -121,9 +121,10 @@ public sealed partial class SituationTableTests : FrontEndTest
             }
         };
 
-        // One front end of each row, then the next, until all rules have acted.
+        // Each row's first front end, then the service commands, then the rest, until all rules have acted.
         var cells = Table.Values.SelectMany(row => row.Fronts.Select((front, round) => (row, front, round)));
-        foreach (var (row, front, _) in cells.OrderBy(cell => cell.round).TakeWhile(_ => idle.Count > 0))
+        var ordered = cells.OrderBy(cell => cell.round > 0).ThenBy(cell => cell.front != FrontEnd.Service);
+        foreach (var (row, front, _) in ordered.TakeWhile(_ => idle.Count > 0))
         {
             await using var test = new SituationTableTests { Front = front, _isHarmful = true };
             await row.RunAsync(test);
