@@ -40,6 +40,9 @@ public sealed class CiBuildTests : LabTest
         await JobAsync($"echo foreign > version; docker build -t shop-web .; echo 2 > version; {Up} --build-changed");
         Assert.Equal("2\n", await ServedAsync());
         Assert.Equal("1\n", await JobAsync(Records));
+
+        await JobAsync("echo 3 > version; swarmctl compose build --build-arg DEBUG=1");
+        Assert.Contains("Building web", await JobAsync($"{Up} --build-changed"));
     }
 
     [Theory]

@@ -124,6 +124,7 @@ internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nod
             commit += "-dirty";
         }
 
+        before.HasExtraArguments = !complete.PairsOf("--build-arg").SequenceEqual(build.PairsOf("--build-arg"));
         var record = new BuildRecord(id, commit, before) { IsRequested = flags is not null };
         await SaveAsync(build.Image, record, cancellationToken);
         return record;
