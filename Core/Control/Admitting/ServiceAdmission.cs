@@ -73,6 +73,7 @@ internal static class ServiceAdmission
         SettingWarningRules.WarnOfSwarmAccess,
         SettingWarningRules.WarnOfIgnoredReplicas,
         OptionWarnings.Warn,
+        VariableRules.WarnOfCiphertext,
     ];
 
     /// <exception cref="UseCaseException">A rule refuses it.</exception>

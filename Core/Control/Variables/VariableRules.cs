@@ -42,6 +42,17 @@ internal static class VariableRules
             }
         }
 
+        var read = AffectedBy(proposal).Where(old => old.Source == Source.Stored || report.Files.Contains(old.File));
+        if (Listed(read.SelectMany(Lost)) is { Length: > 0 } lost)
+        {
+            admitted.Warnings.Add($"no longer set, so the deployed values are lost: {lost}");
+        }
+
+        IEnumerable<string> Lost(VariableOrigin old) =>
+            specs.ContainsKey(old.Service) || old.Service == VariableOrigins.Shared
+                ? [.. NamesNow(old, Source.Unset), .. NamesNow(old, Source.Default), .. Removed(old)]
+                : [];
+
         // A service that is not deployed yet must not get an empty value where the others have the file's.
         IEnumerable<string> NamesNow(VariableOrigin old, Source source) => specs.Keys.Append(VariableOrigins.Shared)
             .Where(service => service == old.Service || added.Contains(service))
@@ -50,11 +61,15 @@ internal static class VariableRules
             .SelectMany(origin => origin.Names)
             .Intersect(old.Names);
 
-        IEnumerable<string> Dropped(VariableOrigin old)
+        IEnumerable<string> Dropped(VariableOrigin old) =>
+            reported[old.Service].Any(now => now.Source == Source.MissingFile && now.File == old.File)
+                ? Removed(old)
+                : [];
+
+        IEnumerable<string> Removed(VariableOrigin old)
         {
             var had = EnvironmentOf(proposal.View.FindByName<Service>(old.Service)?.Spec).Intersect(old.Names);
-            var isMissing = reported[old.Service].Any(now => now.Source == Source.MissingFile && now.File == old.File);
-            return isMissing && specs.TryGetValue(old.Service, out var next) ? had.Except(EnvironmentOf(next)) : [];
+            return specs.TryGetValue(old.Service, out var next) ? had.Except(EnvironmentOf(next)) : [];
         }
     }
 
@@ -82,6 +97,20 @@ internal static class VariableRules
         {
             throw UseCaseException.Precondition(
                 $"stack {request.Name} uses stored variables, which this client has not read: {names}; upgrade it");
+        }
+    }
+
+    /// <summary>Lines that were copied from a SOPS file lack the metadata that would have them decrypted.</summary>
+    public static void WarnOfCiphertext(Proposal proposal, Admitted admitted)
+    {
+        foreach (var (service, spec) in SpecsOf(proposal))
+        {
+            var encrypted = (spec.Task?.Container?.Env ?? [])
+                .Where(entry => entry.Contains("ENC[AES256_GCM,", StringComparison.Ordinal));
+            if (Listed(encrypted.Select(entry => entry.Split('=', 2)[0])) is { Length: > 0 } names)
+            {
+                admitted.Warnings.Add($"{service} gets SOPS ciphertext in {names}");
+            }
         }
     }
 

@@ -18,6 +18,7 @@ public sealed partial class SituationTableTests
     {
         ["min-ready blocks drains"] = Standing("drains and rebalancing wait", "min-ready=1", "min-ready=0"),
         ["misspelled label"] = new(t => t.MisspelledLabelAsync(), Warned, Silent),
+        ["ciphertext as a value"] = new(t => t.CiphertextAsync(), Warned, Silent),
         ["route without a proxy"] = Standing("are not served until", Route, null),
         ["host access on no node"] = Standing("no node can run service", "privileged=true", "privileged=false"),
         ["explicit start"] = Standing("explicit start", "explicit-start=true", null),
@@ -31,7 +32,10 @@ public sealed partial class SituationTableTests
             Refused, "cycle", "depends-on=shop_other", Route, new Edit("other") { Setting = "depends-on=shop_web" }),
         ["protection removed"] = Setting(
             Warned, "loses its protection", Route, Office + ",sticky", new Edit { Setting = Office }),
-        ["protection of old tasks"] = new(t => t.OldProtectionAsync(), "protected", "open", NoField),
+        ["protection of old tasks"] = new(t => t.OldProtectionAsync(), "protected", "open")
+        {
+            Fronts = [.. Enum.GetValues<FrontEnd>().Except([FrontEnd.Console])],
+        },
         ["rollback to a recreated secret"] = new(t => t.RecreatedSecretAsync(), Warned, Silent),
         ["protection bypassed"] = Setting(Warned, "bypasses the protection", Office, Route, new Edit { Port = 8080 }),
         ["access to the swarm"] = new(t => t.SwarmAccessAsync(), Warned, Silent, NoField),
@@ -94,9 +98,16 @@ public sealed partial class SituationTableTests
         return await AskAsync(new() { Image = "good:2" }, "did you mean");
     }
 
+    private async Task<string> CiphertextAsync()
+    {
+        await DeployAsync(new Edit { Keys = $"environment: ['KEY={(_isHarmful ? "ENC[AES256_GCM,data:a]" : "a")}']" });
+        return await AskAsync(new() { Image = "good:2" }, "ciphertext in KEY");
+    }
+
     private async Task<string> OldProtectionAsync()
     {
         await DeployAsync(new Edit { Setting = Office });
+        SettleSeconds = 0;
         var answer = await ChangeAsync(new() { Image = _isHarmful ? "deaf:2" : null, Setting = Route });
         var state = ProxyItems.RoutesOf(Swarm.Service("web")).Single().IsProtected ? "protected" : "open";
         return answer.IsAccepted ? state : "refused";

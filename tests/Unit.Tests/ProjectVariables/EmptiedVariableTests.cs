@@ -56,6 +56,19 @@ public sealed class EmptiedVariableTests : CheckoutTest
         Assert.Equal(expected, EnvironmentOf("web"));
     }
 
+    [Theory]
+    [InlineData("environment: [SHOP_KEY]")]
+    [InlineData("environment: {KEY: '${SHOP_KEY:-}'}")]
+    [InlineData("environment: {KEY: '${SHOP_KEY:-dev}'}")]
+    [InlineData("env_file: .env")]
+    public async Task FileThatHasLostTheVariable_IsWarnedOf(string web)
+    {
+        await DeployAndLoseFileAsync(web);
+        Write(".env", "TAG=2");
+
+        Assert.Contains("the deployed values are lost: SHOP_KEY", await ComposeAsync(Up));
+    }
+
     [Fact]
     public async Task OtherService_CanBeDeployed_AndTheGuardOutlastsTheHistory()
     {
