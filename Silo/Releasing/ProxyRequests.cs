@@ -7,6 +7,10 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Releasing;
 
+/// <summary>Asks the proxies about a service's recent requests.</summary>
+public delegate Task<ReportedRequests> CollectRequests(
+    StoreView view, string serviceId, CancellationToken cancellationToken);
+
 /// <summary>Asks the agents of all proxy nodes for a service's recent requests.</summary>
 internal sealed class ProxyRequests(INodeStreams streams, TimeProvider time)
 {

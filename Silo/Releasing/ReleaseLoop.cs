@@ -7,7 +7,8 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Releasing;
 
 /// <summary>Applies <see cref="ReleaseJudge"/> to the running releases. It sleeps while there is none.</summary>
-public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider time) : ILeaderLoop
+public sealed class ReleaseLoop(ISwarmStore store, CollectRequests collect, IIdSource ids, TimeProvider time)
+    : ILeaderLoop
 {
     // Large releases are judged less often, so that they take a fifth of a core.
     // A stall of the machine looks like work, so the pause has a limit.
@@ -42,7 +43,7 @@ public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider t
         {
             var view = store.Current;
             var begin = time.GetTimestamp();
-            var transactions = Decide(view);
+            var transactions = await DecideAsync(view, cancellationToken);
             if (time.GetElapsedTime(sweptAt) >= SweepInterval)
             {
                 transactions.AddRange(Sweep(view));
@@ -69,15 +70,24 @@ public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider t
     private static IEnumerable<StoreTransaction> Sweep(StoreView view) =>
         ReleaseHistory.Abandoned(view).Select(release => ReleaseHistory.Remove(new StoreTransaction(), [release]));
 
-    internal List<StoreTransaction> Decide(StoreView view)
+    internal async Task<List<StoreTransaction>> DecideAsync(StoreView view, CancellationToken cancellationToken)
     {
         var transactions = new List<StoreTransaction>();
         foreach (var release in view.RunningReleases().OrderBy(release => release.Id, StringComparer.Ordinal))
         {
-            if (ReleaseDecisions.Next(view, release, ids, time.GetUtcNow()) is { } next)
+            if (ReleaseDecisions.Next(view, release, ids, time.GetUtcNow()) is not { } next)
             {
-                transactions.Add(new StoreTransaction().Update(next));
+                continue;
             }
+
+            var services = RequestWarnings.ServicesOf(view, next);
+            var reports = await Task.WhenAll(services.Select(service => collect(view, service.Id, cancellationToken)));
+            foreach (var (service, requests) in services.Zip(reports))
+            {
+                RequestWarnings.Add(next, service, requests);
+            }
+
+            transactions.Add(new StoreTransaction().Update(next));
         }
 
         return transactions;

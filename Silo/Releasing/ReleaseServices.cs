@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Validation;
 using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.Streams;
 
 namespace SwarmOrleans.Silo.Releasing;
 
@@ -12,9 +13,10 @@ internal static class ReleaseServices
     {
         services.AddSingleton(s => new StackReleases(s.Store(), s.Ids(), s.Time(), SupportedFeatures.Require));
         services.AddRpc<ReleaseService>();
-        services.AddLeaderLoop((store, s) => new ReleaseLoop(store, s.Ids(), s.Time()));
-        services.AddSingleton<ProxyRequests>();
-        services.AddLeaderLoop((store, s) => new RequestVerdictLoop(
-            store, s.Get<ProxyRequests>().CollectAsync, s.Ids(), s.Time()));
+        services.AddLeaderLoop((store, s) => new ReleaseLoop(store, Collector(s), s.Ids(), s.Time()));
+        services.AddLeaderLoop((store, s) => new RequestVerdictLoop(store, Collector(s), s.Ids(), s.Time()));
     }
+
+    private static CollectRequests Collector(IServiceProvider services) =>
+        new ProxyRequests(services.Get<INodeStreams>(), services.Time()).CollectAsync;
 }

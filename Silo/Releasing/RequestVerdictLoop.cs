@@ -7,15 +7,8 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Releasing;
 
 /// <summary>Stores the verdicts on the requests of released services. It sleeps while none is watched.</summary>
-/// <param name="store">The replica.</param>
-/// <param name="collect">Asks the proxies about the service with an ID.</param>
-/// <param name="ids">For the input of the judge.</param>
-/// <param name="time">Clock.</param>
-public sealed class RequestVerdictLoop(
-    ISwarmStore store,
-    Func<StoreView, string, CancellationToken, Task<ReportedRequests>> collect,
-    IIdSource ids,
-    TimeProvider time) : ILeaderLoop
+public sealed class RequestVerdictLoop(ISwarmStore store, CollectRequests collect, IIdSource ids, TimeProvider time)
+    : ILeaderLoop
 {
     private const int Parallelism = 8;
 

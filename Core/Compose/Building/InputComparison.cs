@@ -22,7 +22,7 @@ internal static class InputComparison
 
     /// <summary>Whether the image's files were hashed, and are the checkout's. A commit alone proves nothing.</summary>
     public static bool IsProven(BuildInputs? image, BuildInputs checkout) =>
-        image is { Files.Length: > 0 } && Of(image, checkout) == InputMatch.Equal;
+        image is { Files.Length: > 0, HasExtraArguments: false } && Of(image, checkout) == InputMatch.Equal;
 
     public static InputMatch Of(BuildInputs? image, BuildInputs checkout)
     {

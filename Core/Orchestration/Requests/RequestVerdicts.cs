@@ -36,20 +36,19 @@ public static class RequestVerdicts
             return;
         }
 
-        // Without new tasks there is nothing to compare, but the errors of a changed route are reported.
         if (stored is not null && RolloutRules.HaveSameTasks(stored.Spec, next.Spec))
         {
-            var hasOtherRoutes = !stored.Spec.Routes.Equals(next.Spec.Routes);
-            next.RequestVerdict = hasOtherRoutes ? new RequestVerdict { SpecVersion = next.SpecVersion.Index } : null;
+            next.RequestVerdict = null;
             return;
         }
 
-        // A version that is overtaken before its verdict sets no standard, and an untested one lowers none.
+        // A version that has failed or is overtaken sets no standard, and an untested one lowers none.
         var last = Of(stored);
         var versions = tasks.Where(task => task.IsWanted()).Select(task => task.SpecVersion?.Index ?? 0);
         var baseline = last?.State switch
         {
-            State.Watching or State.Failing when last.BaselineVersions.Count > 0 => last.BaselineVersions,
+            State.Watching or State.Failing or State.Failed when last.BaselineVersions.Count > 0 =>
+                last.BaselineVersions,
             State.Untested => versions.Concat(last.BaselineVersions),
             _ => versions,
         };
@@ -77,7 +76,7 @@ public static class RequestVerdicts
         }
     }
 
-    private static bool IsJudged(Service service)
+    internal static bool IsJudged(Service service)
     {
         var isOff = bool.TryParse(service.Spec.Annotations.Labels.GetValueOrDefault(Label), out var isOn) && !isOn;
         return service.Spec.IsRouted() && !isOff;

@@ -152,12 +152,7 @@ internal sealed class RolloutRequestJudge
 
         var verdict = With(untestedReason.Length > 0 ? State.Untested : State.Passed);
         verdict.Reason = untestedReason;
-        if (_requests.DescribeErrors() is { Length: > 0 } errors)
-        {
-            var host = _work.Service.Spec.ForwardedRoutes().First().Host;
-            verdict.Warning = $"{errors}; see \"swarmctl route logs {host}\"";
-        }
-
+        verdict.Warning = _requests.WarningOf(_work.Service);
         return verdict;
     }
 

@@ -10,6 +10,8 @@ internal sealed class VersionComparison
 
     private const int MinBaselineRequests = 3;
     private const int MaxStoredPaths = 32;
+    private const int MinFailingPaths = 3;
+    private const double OnePathAllowance = 0.15;
     private const double WaitTolerance = 1.5;
 
     // Answers and errors that are closer than this are mixed: neither has followed the other.
@@ -86,11 +88,28 @@ internal sealed class VersionComparison
         .OfType<RequestTally>()
         .Distinct();
 
+    /// <summary>Compares the requests that count as new with all others, whatever their versions.</summary>
+    public static VersionComparison Of(IEnumerable<RequestGroup> groups, Func<RequestGroup, bool> isNew) => new(
+        new RequestVerdict { BaselineVersions = { 0 } },
+        newVersions: [1],
+        groups.Select(group => new RequestGroup(group) { SpecVersion = isNew(group) ? 1UL : 0 }));
+
     /// <summary>Whether that share of the latest requests fails, and not because of one URL.</summary>
-    public bool NewTasksFail(double share) => Fails(Latest, share) && !IsOneBadUrl();
+    public bool NewTasksFail(double share)
+    {
+        // The health URL that a monitor polls does not speak for a site whose pages all fail.
+        var failing = Latest.ByPath().Values.Count(path => path.Errors == path.Requests);
+        var hasOneWorkingPath = failing >= MinFailingPaths
+            && Judged.ByPath().Values.Count(path => !RequestTally.IsError(path.Groups[0])) == 1;
+        return Fails(Latest, hasOneWorkingPath ? share - OnePathAllowance : share) && !IsOneBadUrl();
+    }
 
     /// <summary>Errors that fail no release, but that its author should know of; empty for none.</summary>
-    public string DescribeErrors()
+    public string WarningOf(Service service) => DescribeErrors() is { Length: > 0 } errors
+        ? $"{errors}; see \"swarmctl route logs {service.Spec.ForwardedRoutes().First().Host}\""
+        : "";
+
+    private string DescribeErrors()
     {
         var latest = New.Where(group => !IsUsualWait(group)).Latest(MinRequests);
         var lasting = latest.ByPath().Values.Where(path => !(path.SinceError > path.SinceAnswer + Overlap));
@@ -100,16 +119,17 @@ internal sealed class VersionComparison
             return $"{latest.Errors} of its last {latest.Requests} requests have failed or stayed unanswered";
         }
 
-        var broken = Judged.ByPath().Values.Count(path => path is { Answers: 0, Errors: >= MinBaselineRequests });
+        var broken = Judged.ByPath().Values.Count(HasBroken);
         if (broken > 0)
         {
-            return $"it fails all requests for {broken} of the paths that the version before answered";
+            return $"it fails all requests for {broken} of the paths that used to work";
         }
 
         var refused = Latest.CountOf(Outcome.Refused);
         var wasRefusing = Old.Groups.Exists(group => group.Outcome == Outcome.Refused && IsJudged(group));
-        return refused >= MinBaselineRequests && Latest.Answers == 0 && !wasRefusing
-            ? $"{refused} of its last {Latest.Requests} requests got a 4xx status, where the version before answered"
+        var refusesAll = Judged.ByPath().Values.All(path => path.Groups[0].Outcome == Outcome.Refused);
+        return refused >= MinBaselineRequests && refusesAll && !wasRefusing
+            ? $"{refused} of its last {Latest.Requests} requests got a 4xx status, on paths that used to work"
             : "";
     }
 
@@ -119,10 +139,12 @@ internal sealed class VersionComparison
     private static bool WasAnswered(RequestTally path)
     {
         var latest = path.Latest(MinBaselineRequests);
-        var lastErrors = new RequestTally(path.Groups.TakeWhile(RequestTally.IsError));
-        var hasBroken = lastErrors.Requests >= MinBaselineRequests && path.SinceAnswer > path.SinceError + Overlap;
-        return latest.Answers > 0 && !hasBroken && !Fails(latest, 0.5);
+        return latest.Answers > 0 && !HasBroken(path) && !Fails(latest, 0.5);
     }
+
+    private static bool HasBroken(RequestTally path) =>
+        new RequestTally(path.Groups.TakeWhile(RequestTally.IsError)).Requests >= MinBaselineRequests
+        && !(path.SinceAnswer <= path.SinceError + Overlap);
 
     private static bool UsuallyWaits(RequestTally path) =>
         4 * path.CountOf(Outcome.AnsweredLate, Outcome.Unanswered) >= path.Requests;

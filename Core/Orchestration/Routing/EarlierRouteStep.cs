@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration;
 
-/// <summary>Keeps the routes of outdated tasks with their service, until the last of them has stopped (REL-15).</summary>
+/// <summary>Keeps the routes of outdated tasks with their service, until the last has stopped (REL-15).</summary>
 internal static class EarlierRouteStep
 {
     /// <summary>Records them in the write that changes the spec, so no proxy sees one without the other.</summary>

@@ -45,8 +45,8 @@ internal sealed class ReleaseWorld
     /// <summary>If set, it runs the tasks, and they restart in place.</summary>
     public LastingContainers? Containers { get; init; }
 
-    /// <summary>If set, it is called every second.</summary>
-    public Func<Task>? OnStep { get; set; }
+    /// <summary>If set, it is called every second, and returns what the proxies report.</summary>
+    public Func<ReportedRequests>? Visit { get; set; }
 
     public TrialStore Store { get; }
 
@@ -217,12 +217,10 @@ internal sealed class ReleaseWorld
             }
         }
 
-        if (OnStep is not null)
-        {
-            await OnStep();
-        }
-
-        foreach (var transaction in new ReleaseLoop(Store, _ids, Time).Decide(View))
+        var requests = Visit?.Invoke() ?? new ReportedRequests([]);
+        CollectRequests collect = (_, _, _) => Task.FromResult(requests);
+        await new RequestVerdictLoop(Store, collect, _ids, Time).StepAsync(TrialStore.Term, default);
+        foreach (var transaction in await new ReleaseLoop(Store, collect, _ids, Time).DecideAsync(View, default))
         {
             Commit(transaction);
         }

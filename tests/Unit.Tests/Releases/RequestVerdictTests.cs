@@ -331,6 +331,44 @@ public sealed class RequestVerdictTests
     }
 
     [Fact]
+    public async Task AttemptedFixOfAFailedRelease_IsComparedWithTheLastGoodOne()
+    {
+        _visitors.Answer = visit => visit.IsNew ? 500 : 200;
+        await UpdateAsync(AddVolume);
+        Assert.Equal(Outcome.Failed, (await _world.DeployAsync(Web("good:3", AddVolume))).Outcome);
+    }
+
+    [Fact]
+    public async Task HealthUrlThatWorks_DoesNotSaveASiteWhosePagesFail()
+    {
+        _visitors.Targets = ["/", "/a", "/b", "/c", "/d", "/up"];
+        _visitors.Answer = visit => visit is { IsNew: true, Target: not "/up" } ? 500 : 200;
+        Assert.Equal(Outcome.RolledBack, (await UpdateAsync()).Outcome);
+    }
+
+    [Theory]
+    [InlineData(502, "^check shop_web: .*fail")]
+    [InlineData(200, "^$")]
+    public async Task BackendThatBreaksTheSite_IsWarnedOf(int status, string warning)
+    {
+        _visitors.Answer = _ => _world.Images("api") == "good:2" ? status : 200;
+        await _world.DeployAsync(Routed("good:1"), Spec("api", "good:1"));
+        var release = await _world.DeployAsync(Routed("good:1"), Spec("api", "good:2"));
+        Assert.Matches(warning, Assert.Single(release.Services).Warning);
+    }
+
+    [Theory]
+    [InlineData("good:1", "swarmorleans.route", "shop.internal:80,sticky", 404, "got a 4xx status")]
+    [InlineData("good:2", "swarmorleans.update-canary", "50%", 500, "requests have failed")]
+    public async Task RouteOrManualCanary_IsWarnedOf(string image, string label, string value, int status, string text)
+    {
+        await _world.DeployAsync(Routed("good:1"));
+        _visitors.Answer = visit => visit.Image == image ? status : 200;
+        var release = await _world.DeployAsync(Web(image, spec => spec.Annotations.Labels[label] = value));
+        Assert.Contains(text, release.Services[0].Warning);
+    }
+
+    [Fact]
     public async Task Label_TurnsItOff()
     {
         _visitors.Answer = visit => visit.IsNew ? 500 : 200;

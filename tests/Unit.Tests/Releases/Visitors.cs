@@ -1,9 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Proxy;
-using SwarmOrleans.Silo.Releasing;
 using SwarmOrleans.Store;
-using SwarmOrleans.Store.Trying;
 
 namespace SwarmOrleans.Tests.Unit.Releases;
 
@@ -26,7 +24,7 @@ internal sealed class Visitors
     {
         _world = world;
         _recent = new RecentRequests(world.Time);
-        world.OnStep = StepAsync;
+        world.Visit = Step;
         var config = new IngressConfig { Id = IngressConfig.RowId, Spec = new IngressSpec { Enabled = true } };
         world.Commit(new StoreTransaction().Create(config));
     }
@@ -43,7 +41,7 @@ internal sealed class Visitors
 
     public void LoseProxy() => _recent = new RecentRequests(_world.Time);
 
-    private async Task StepAsync()
+    private ReportedRequests Step()
     {
         _waiting.RemoveAll(waiting => TryEnd(waiting.Request, waiting.IsAnswered));
         var tasks = _world.Serving("web");
@@ -53,11 +51,7 @@ internal sealed class Visitors
             Send(tasks[_turn % tasks.Count], target.Replace("#", $"{_turn}", StringComparison.Ordinal));
         }
 
-        // Every step has a new loop, as after a change of the leader.
-        var reported = new ReportedRequests(IsProxyReachable ? _recent.Report() : [], IsProxyReachable);
-        var loop = new RequestVerdictLoop(
-            _world.Store, (_, _, _) => Task.FromResult(reported), new RandomIdSource(new Random(1)), _world.Time);
-        await loop.StepAsync(TrialStore.Term, default);
+        return new ReportedRequests(IsProxyReachable ? _recent.Report() : [], IsProxyReachable);
     }
 
     private void Send(SwarmTask task, string target)
