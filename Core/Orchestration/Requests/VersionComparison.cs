@@ -126,7 +126,8 @@ internal sealed class VersionComparison
         }
 
         var refused = Latest.CountOf(Outcome.Refused);
-        var wasRefusing = Old.Groups.Exists(group => group.Outcome == Outcome.Refused && IsJudged(group));
+        var wasRefusing = Old.Groups.SkipWhile(group => !RequestTally.IsAnswer(group))
+            .Any(group => group.Outcome == Outcome.Refused && IsJudged(group));
         var refusesAll = Judged.ByPath().Values.All(path => path.Groups[0].Outcome == Outcome.Refused);
         return refused >= MinBaselineRequests && refusesAll && !wasRefusing
             ? $"{refused} of its last {Latest.Requests} requests got a 4xx status, on paths that used to work"

@@ -364,6 +364,9 @@ public sealed class RequestVerdictTests
     {
         await _world.DeployAsync(Routed("good:1"));
         _visitors.Answer = visit => visit.Image == image ? status : 200;
+
+        // A slow report makes the first errors seem older than the release.
+        await _world.PassAsync(3);
         var release = await _world.DeployAsync(Web(image, spec => spec.Annotations.Labels[label] = value));
         Assert.Contains(text, release.Services[0].Warning);
     }
