@@ -108,7 +108,10 @@ public sealed partial class SituationTableTests
     {
         await DeployAsync(new Edit { Setting = Office });
         SettleSeconds = 0;
-        var answer = await ChangeAsync(new() { Image = _isHarmful ? "deaf:2" : null, Setting = Route });
+        var image = _isHarmful ? "deaf:2" : "good:1";
+        var answer = Front == FrontEnd.Service
+            ? await RunAsync($"service update shop_web --image {image} --label-add swarmorleans.{Route}")
+            : await ChangeAsync(new() { Image = image, Setting = Route });
         var state = ProxyItems.RoutesOf(Swarm.Service("web")).Single().IsProtected ? "protected" : "open";
         return answer.IsAccepted ? state : "refused";
     }
