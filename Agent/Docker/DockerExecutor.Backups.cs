@@ -26,8 +26,9 @@ public sealed partial class DockerExecutor
         var journal = Path.Combine(workerDirectory, "paused-containers");
         var pauser = new ContainerPauser(containers, watchdogs, _engine.BackupPauses, journal, time, logger);
         pauser.Recover();
-        var scratch = new ScratchContainers(_engine.Client, workerDirectory, disablesExec, time);
+        var scratch = new ScratchContainers(_engine.Client, workerDirectory, disablesExec);
         _ = scratch.CleanUpAsync();
-        return new BackupAgent(volumes.CreateAccess(), containers, pauser, scratch, repositories, time);
+        return new BackupAgent(
+            volumes.CreateAccess(), containers, pauser, scratch, _engine.LoadingVolumes, repositories, time);
     }
 }

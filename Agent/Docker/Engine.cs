@@ -37,6 +37,8 @@ internal sealed class Engine(EngineConnection connection, ILogger logger) : IDis
 
     public OffsiteBackups.Pausing.PausedContainers BackupPauses { get; } = new();
 
+    public OffsiteBackups.LoadingVolumes LoadingVolumes { get; } = new();
+
     /// <summary>Limits concurrent container starts.</summary>
     public SemaphoreSlim Starts { get; } = new(MaxConcurrentStarts);
 

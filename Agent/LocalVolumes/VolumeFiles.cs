@@ -18,8 +18,19 @@ internal static partial class VolumeFiles
     public static bool HasData(string directory) => Directory.EnumerateFileSystemEntries(directory).Any();
 
     /// <summary>The disk space that a directory takes; null if it is unknown.</summary>
-    public static async Task<long?> MeasureAsync(string directory, CancellationToken cancellationToken) =>
-        long.TryParse((await ToolProcess.OutputOfAsync("du", ["-skx", directory], cancellationToken)).Split('\t')[0], CultureInfo.InvariantCulture, out var kib) ? kib << 10 : null;
+    public static Task<long?> MeasureAsync(string directory, CancellationToken cancellationToken) =>
+        MeasureAsync(directory, [], cancellationToken);
+
+    /// <summary>The same without some paths below it.</summary>
+    public static async Task<long?> MeasureAsync(
+        string directory, IEnumerable<string> skipped, CancellationToken cancellationToken)
+    {
+        // du counts each file once, for the first argument that has it.
+        string[] arguments = ["-skx", .. skipped.Select(path => Path.Join(directory, path)), directory];
+        var lines = await ToolProcess.OutputOfAsync("du", arguments, cancellationToken);
+        var size = lines.TrimEnd().Split('\n')[^1].Split('\t')[0];
+        return long.TryParse(size, CultureInfo.InvariantCulture, out var kib) ? kib << 10 : null;
+    }
 
     /// <summary>Empties a staging directory. Its files may have names that .NET cannot represent.</summary>
     public static async Task ClearAsync(string directory, CancellationToken cancellationToken)

@@ -26,6 +26,7 @@ public sealed class BackupAgent : IAsyncDisposable
         IBackupContainers containers,
         ContainerPauser pauser,
         ScratchContainers scratch,
+        LoadingVolumes loading,
         IRepositories repositories,
         TimeProvider time)
     {
@@ -34,10 +35,11 @@ public sealed class BackupAgent : IAsyncDisposable
         _pauser = pauser;
         _commands = new TaskCommands(containers, time);
         var pausedCopy = new PausedCopy(volumes.Engine, volumes.Disks, containers, pauser, time);
-        _uploader = new VolumeUploader(volumes, repositories, pausedCopy, _commands, time);
+        var dumps = new DumpUploader(volumes, pausedCopy, _commands);
+        _uploader = new VolumeUploader(volumes, repositories, pausedCopy, dumps, time);
         _downloader = new VolumeDownloader(volumes);
-        _restores = new RestoreAgent(volumes, _downloader, _commands, repositories);
-        _scratch = new ScratchLoader(volumes, scratch, _commands);
+        _restores = new RestoreAgent(volumes, _downloader, _commands, repositories) { Loading = loading };
+        _scratch = new ScratchLoader(volumes, _downloader, scratch, _commands);
     }
 
     /// <summary>The handler of <see cref="BackupNames.Protocol"/>.</summary>
@@ -115,6 +117,11 @@ public sealed class BackupAgent : IAsyncDisposable
     private Task RunAsync(
         BackupCommand command, BackupReply reply, StagedExchange? exchange, CancellationToken cancellationToken)
     {
+        if (command.Verb == Verb.Check)
+        {
+            return _scratch.CheckAsync(command, reply, cancellationToken);
+        }
+
         if (!IsValid(command))
         {
             throw new BackupException("invalid backup command: it needs a target, and volumes with snapshots");
@@ -125,7 +132,7 @@ public sealed class BackupAgent : IAsyncDisposable
         {
             Verb.Backup => _backups.RunAsync(
                 "", () => _uploader.RunAsync(command, reply, exchange, cancellationToken), cancellationToken),
-            Verb.Verify => VerifyAsync(command, cancellationToken),
+            Verb.Verify => VerifyAsync(command, reply, cancellationToken),
             Verb.Load => _commands.LoadAsync(
                 command,
                 (read, stop) => RepositoryOf(command).DumpAsync(item.Snapshot.Id, BackupNames.DumpFile, read, stop),
@@ -134,7 +141,7 @@ public sealed class BackupAgent : IAsyncDisposable
         };
     }
 
-    private async Task VerifyAsync(BackupCommand command, CancellationToken cancellationToken)
+    private async Task VerifyAsync(BackupCommand command, BackupReply reply, CancellationToken cancellationToken)
     {
         if (command.IsTrial)
         {
@@ -144,7 +151,7 @@ public sealed class BackupAgent : IAsyncDisposable
 
         if (command.Command.Length > 0)
         {
-            await _scratch.RunAsync(command, RepositoryOf(command), cancellationToken);
+            await _scratch.RunAsync(command, reply, RepositoryOf(command), cancellationToken);
         }
         else
         {

@@ -10,6 +10,8 @@ namespace SwarmOrleans.Agent.OffsiteBackups;
 /// <summary>Containers through the Engine API.</summary>
 internal sealed class DockerBackupContainers(DockerClient client, bool disablesExec) : IBackupContainers
 {
+    private const string TaskLabel = "com.docker.swarm.task.id";
+
     public async Task<IReadOnlyList<VolumeWriter>> WritersAsync(
         IReadOnlyList<string> volumes, CancellationToken cancellationToken)
     {
@@ -25,7 +27,9 @@ internal sealed class DockerBackupContainers(DockerClient client, bool disablesE
             if (container?.State is { Running: true, Restarting: false } state)
             {
                 var isStarting = state.Health?.Status == "starting";
-                writers.Add(new VolumeWriter(container.ID, container.Name.TrimStart('/'), state.Paused, isStarting));
+                var taskId = container.Config?.Labels?.FirstOrDefault(label => label.Key == TaskLabel).Value;
+                writers.Add(
+                    new VolumeWriter(container.ID, container.Name.TrimStart('/'), state.Paused, isStarting, taskId));
             }
         }
 
@@ -58,25 +62,18 @@ internal sealed class DockerBackupContainers(DockerClient client, bool disablesE
             throw new TaskException("backup and restore commands cannot run on a node with --disable-exec");
         }
 
-        var id = await ContainerOfAsync(taskId, cancellationToken);
+        var id = await ContainerOfAsync(taskId, cancellationToken)
+            ?? throw new TaskException($"task {taskId} has no running container", isTemporary: true);
         return await Errors.TranslateAsync(() => ExecProcess.StartAsync(client.Exec, id, spec, cancellationToken));
     }
 
-    public async Task<bool> HasHealthCheckAsync(string taskId, CancellationToken cancellationToken)
-    {
-        var id = await ContainerOfAsync(taskId, cancellationToken);
-        return await InspectAsync(id, cancellationToken) is { State.Health.Status: not null };
-    }
+    public async Task<ContainerInspectResponse?> InspectTaskAsync(string taskId, CancellationToken cancellationToken) =>
+        await ContainerOfAsync(taskId, cancellationToken) is { } id ? await InspectAsync(id, cancellationToken) : null;
 
-    private async Task<string> ContainerOfAsync(string taskId, CancellationToken cancellationToken)
+    private async Task<string?> ContainerOfAsync(string taskId, CancellationToken cancellationToken)
     {
-        var containers = await ListAsync("label", $"com.docker.swarm.task.id={taskId}", cancellationToken);
-        if (containers.FirstOrDefault(c => c.State == "running") is not { } container)
-        {
-            throw new TaskException($"task {taskId} has no running container", isTemporary: true);
-        }
-
-        return container.ID;
+        var containers = await ListAsync("label", $"{TaskLabel}={taskId}", cancellationToken);
+        return containers.FirstOrDefault(c => c.State == "running")?.ID;
     }
 
     private Task<IList<ContainerListResponse>> ListAsync(string key, string value, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Exec;
 using SwarmOrleans.Contracts;
 
@@ -14,12 +15,12 @@ internal interface IBackupContainers
     /// <summary>Succeeds too if the container is not paused, or is gone.</summary>
     Task UnpauseAsync(string id, CancellationToken cancellationToken);
 
-    /// <summary>Whether the running container of a task has a health check, which may be its image's.</summary>
-    Task<bool> HasHealthCheckAsync(string taskId, CancellationToken cancellationToken);
+    /// <summary>The running container of a task; null if it has none.</summary>
+    Task<ContainerInspectResponse?> InspectTaskAsync(string taskId, CancellationToken cancellationToken);
 
     /// <summary>Starts a process in the running container of a task.</summary>
     Task<IExecChannel> ExecAsync(string taskId, ExecSpec spec, CancellationToken cancellationToken);
 }
 
 /// <summary>A container that may write to a volume. It is starting until its health check has a result.</summary>
-internal sealed record VolumeWriter(string Id, string Name, bool IsPaused, bool IsStarting);
+internal sealed record VolumeWriter(string Id, string Name, bool IsPaused, bool IsStarting, string? TaskId = null);

@@ -1,3 +1,4 @@
+using System.Text;
 using SwarmOrleans.Agent.Exec;
 using SwarmOrleans.Contracts;
 
@@ -9,6 +10,9 @@ internal delegate Task DumpReader(Func<Stream, CancellationToken, Task> read, Ca
 /// <summary>Runs a service's backup and restore commands in its task.</summary>
 internal sealed class TaskCommands(IBackupContainers containers, TimeProvider time)
 {
+    private const int MaxStarts = 3;
+    private const int MaxDescriptionBytes = 1 << 20;
+
     private static readonly TimeSpan ExitWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromHours(1);
@@ -39,6 +43,24 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
         {
             return "";
         }
+    }
+
+    /// <summary>What the dump of a preset will stand for.</summary>
+    public async Task<DumpContents> DescribeAsync(BackupCommand command, CancellationToken cancellationToken)
+    {
+        using var output = new MemoryStream(new byte[MaxDescriptionBytes]);
+        var describe = new BackupCommand(command) { Command = command.DescribeCommand, ClosingLine = "" };
+        try
+        {
+            await DumpAsync(describe, new BackupReply(), output, cancellationToken);
+        }
+        catch (NotSupportedException)
+        {
+            throw new BackupException($"the server's description is longer than {MaxDescriptionBytes >> 20} MiB");
+        }
+
+        var text = Encoding.UTF8.GetString(output.ToArray(), 0, (int)output.Position);
+        return DumpDescriptions.Parse(text, command.DumpedMounts);
     }
 
     /// <summary>Copies the command's output. Fails if the command does, or its output is empty or cut off.</summary>
@@ -108,10 +130,11 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
     public async Task LoadAsync(BackupCommand command, DumpReader readDump, CancellationToken cancellationToken)
     {
         var container = ShellOf(command);
-        var isHealthy = await containers.HasHealthCheckAsync(command.TaskId, cancellationToken);
         try
         {
-            await LoadAsync(container, isHealthy, command, readDump, cancellationToken);
+            // A server that is unhealthy afterwards keeps its data, and the restore's next step reports it.
+            ContainerInspector inspect = stop => containers.InspectTaskAsync(command.TaskId, stop);
+            await LoadAsync(container, inspect, command, readDump, cancellationToken);
         }
         catch (BackupException e) when (IsConflict(e))
         {
@@ -121,14 +144,16 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
     }
 
     /// <summary>Waits for the server, and runs the restore command. Its input ends only after the whole dump.</summary>
-    public async Task LoadAsync(
+    /// <returns>False if the server fails its health check on the loaded data.</returns>
+    public async Task<bool> LoadAsync(
         ContainerShell container,
-        bool isHealthy,
+        ContainerInspector inspect,
         BackupCommand command,
         DumpReader readDump,
         CancellationToken cancellationToken)
     {
-        var hasServer = await new ServerWait(container, time).RunAsync(command, isHealthy, cancellationToken);
+        var health = new HealthWait(inspect, time);
+        var hasServer = await AwaitServerAsync(container, health, command, cancellationToken);
         var shell = await container.FindPipefailAsync(command, cancellationToken);
         var process = await container.StartAsync(shell, command.Command, hasInput: true, cancellationToken);
         try
@@ -139,6 +164,27 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
         {
             throw new BackupException(
                 $"{e.Message}; no server was listening yet, so give the service a health check that waits for it");
+        }
+
+        return await health.AfterLoadAsync(cancellationToken);
+    }
+
+    private async Task<bool> AwaitServerAsync(
+        ContainerShell container, HealthWait health, BackupCommand command, CancellationToken cancellationToken)
+    {
+        for (var start = 1; ; start++)
+        {
+            // A preset knows when its server is ready, and a health check may need the data.
+            var isHealthy = await health.BeforeLoadAsync(command.ReadyCommand.Length == 0, cancellationToken);
+            try
+            {
+                return await new ServerWait(container, time).RunAsync(command, isHealthy, cancellationToken);
+            }
+            catch (TaskException e) when (e.IsTemporary && start < MaxStarts)
+            {
+                // An image runs no init script again after one has failed, so its next start may succeed.
+                await time.DelayAsync(ExitWait, cancellationToken);
+            }
         }
     }
 

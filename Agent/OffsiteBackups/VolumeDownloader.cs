@@ -10,6 +10,9 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
 {
     private readonly KeyedGate _verifications = new();
 
+    /// <summary>A snapshot's size without the files beside its dump.</summary>
+    public static long OwnBytesOf(BackupSnapshot snapshot) => snapshot.SizeBytes - (snapshot.Contents?.FilesBytes ?? 0);
+
     /// <summary>Restores a snapshot, which compares its checksums, and removes it again.</summary>
     public Task VerifyAsync(BackupItem item, IRepository repository, CancellationToken cancellationToken)
     {
@@ -22,6 +25,12 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
             try
             {
                 await WriteAsync(item, repository, directory, DiskUse.Staging, stop);
+                if (item.Snapshot.Contents is { FilesId.Length: > 0 } contents)
+                {
+                    // restic checks all that it reads, and an archive needs no disk space.
+                    await repository.DumpAsync(
+                        contents.FilesId, "", (archive, inner) => archive.CopyToAsync(Stream.Null, inner), stop);
+                }
             }
             catch (ResticException e)
             {
@@ -59,6 +68,26 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
         return staged;
     }
 
+    /// <summary>Restores the files beside a dump, and returns their directory; null if it has none.</summary>
+    public async Task<string?> WriteOtherFilesAsync(
+        BackupSnapshot dump, IRepository repository, string directory, DiskUse use, CancellationToken cancellationToken)
+    {
+        if (dump.Contents is not { FilesId.Length: > 0 } contents)
+        {
+            return null;
+        }
+
+        var item = new BackupItem { Snapshot = new() { Id = contents.FilesId, SizeBytes = contents.FilesBytes } };
+        var target = Directory.CreateDirectory(Path.Combine(directory, "files")).FullName;
+        var files = await WriteAsync(item, repository, target, use, cancellationToken);
+        if (new DirectoryInfo(files) is not { Exists: true, LinkTarget: null })
+        {
+            throw new BackupException($"snapshot {BackupNames.ShortId(item.Snapshot)} does not hold a directory");
+        }
+
+        return files;
+    }
+
     /// <summary>Restores a snapshot within the disk budget, and returns the path of its only entry.</summary>
     public async Task<string> WriteAsync(
         BackupItem item, IRepository repository, string directory, DiskUse use, CancellationToken cancellationToken)
@@ -66,7 +95,7 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
         var restored = "";
         try
         {
-            var size = item.Snapshot.SizeBytes;
+            var size = OwnBytesOf(item.Snapshot);
             using var claim = await volumes.Disks.ClaimAsync(directory, use, size, cancellationToken);
             await claim.RetryIfFullAsync(() => AttemptAsync(claim), cancellationToken);
             return restored;

@@ -8,12 +8,15 @@ namespace SwarmOrleans.Agent.OffsiteBackups;
 
 /// <summary>Backs up volumes, one command at a time. A snapshot is completed only if it is whole.</summary>
 internal sealed class VolumeUploader(
-    VolumeAccess volumes, IRepositories repositories, PausedCopy pausedCopy, TaskCommands commands, TimeProvider time)
+    VolumeAccess volumes, IRepositories repositories, PausedCopy pausedCopy, DumpUploader dumps, TimeProvider time)
 {
     // No volume has a slash in its name.
-    private const string StagingKey = "backup/";
+    public const string StagingKey = "backup/";
 
     private static readonly TimeSpan DefaultPauseLimit = TimeSpan.FromSeconds(10);
+
+    public static TimeSpan PauseLimitOf(BackupCommand command) =>
+        command.PauseLimit?.ToTimeSpan() is { Ticks: > 0 } given ? given : DefaultPauseLimit;
 
     /// <summary>Fills in the reply's items. A volume that fails by itself does not keep the others back.</summary>
     public async Task RunAsync(
@@ -63,12 +66,10 @@ internal sealed class VolumeUploader(
                 await UploadStagedAsync(jobs.FindAll(job => !job.HasFailed));
                 break;
             case BackupMode.Command when jobs.Count == 1:
-                await ForEachAsync(
-                    async job => job.Snapshot.Listeners = await commands.ListenersAsync(command, cancellationToken));
-                await UploadEachAsync(job => job.Repository.UploadAsync(
-                    BackupNames.DumpFile,
-                    (output, stop) => commands.DumpAsync(command, reply, output, stop),
-                    job.Snapshot,
+                await UploadEachAsync(job => dumps.RunAsync(
+                    new DumpSource(job.Item, job.Repository, job.Source, job.Excluded),
+                    command,
+                    reply,
                     cancellationToken));
                 break;
             default:
@@ -84,7 +85,7 @@ internal sealed class VolumeUploader(
 
             // Nothing is paused or stopped for a target that this node cannot reach.
             await found[0].Repository.ListAsync(cancellationToken);
-            var limit = command.PauseLimit?.ToTimeSpan() is { Ticks: > 0 } given ? given : DefaultPauseLimit;
+            var limit = PauseLimitOf(command);
             await volumes.StageAsync(StagingKey, CopyAndUploadAsync, cancellationToken);
 
             async Task CopyAndUploadAsync(string directory, CancellationToken stop)
@@ -107,7 +108,8 @@ internal sealed class VolumeUploader(
 
                 if (!reply.LacksRoom)
                 {
-                    await UploadEachAsync(job => UploadCopyAsync(job, staged[found.IndexOf(job)], stop));
+                    await UploadEachAsync(
+                        job => UploadCopyAsync(job.Repository, job.Snapshot, staged[found.IndexOf(job)], stop));
                 }
             }
         }
@@ -140,10 +142,10 @@ internal sealed class VolumeUploader(
         }
     }
 
-    private static async Task<Upload> UploadCopyAsync(
-        Job job, StagedVolume staged, CancellationToken cancellationToken)
+    public static async Task<Upload> UploadCopyAsync(
+        IRepository repository, BackupSnapshot snapshot, StagedVolume staged, CancellationToken cancellationToken)
     {
-        var upload = await job.Repository.UploadAsync(staged.Copy, job.Snapshot, isLive: false, [], cancellationToken);
+        var upload = await repository.UploadAsync(staged.Copy, snapshot, isLive: false, [], cancellationToken);
         if (upload.Files != staged.Files)
         {
             throw new BackupException($"restic has read {upload.Files} of {staged.Files} files", isTransient: true);
@@ -202,7 +204,8 @@ internal sealed class VolumeUploader(
         else if (mode == BackupMode.Command)
         {
             var dumped = await volumes.Engine.FindAsync(job.Volume, cancellationToken);
-            job.Snapshot.Ownership = DirectoryOwnership.Of(dumped?.Mountpoint ?? "");
+            job.Source = VolumeFiles.RealPath(dumped?.Mountpoint ?? "") ?? "";
+            job.Snapshot.Ownership = DirectoryOwnership.Of(job.Source);
         }
         else
         {

@@ -40,12 +40,13 @@ internal sealed class ContentSwap(ISwapPlace place, RestoreCommand command)
     private bool IsAsideNeeded => place.HasAsideData || command.KeepsEmpty;
 
     /// <summary>Makes what is beside the volume the content to restore.</summary>
-    public void Stage() => place.Journal = new SwapJournal
+    public void Stage(DumpLayout? layout = null) => place.Journal = new SwapJournal
     {
         OperationId = command.OperationId,
         Sequence = command.Sequence,
         RestoredInode = place.AsideInode ?? throw Deleted(),
         IsNew = place.ContentInode is null,
+        Layout = layout,
     };
 
     /// <summary>Carries out the part of a command that concerns the two contents, and says which is in place.</summary>
@@ -87,11 +88,11 @@ internal sealed class ContentSwap(ISwapPlace place, RestoreCommand command)
             await place.RequireUnusedAsync(cancellationToken);
             await place.ExchangeAsync(cancellationToken);
         }
-        else if (command.LoadsDump && place.Journal!.Sequence < command.Sequence)
+        else if (place.Journal!.Sequence < command.Sequence && (command.LoadsDump || place.Journal.Layout is not null))
         {
             // It has what an interrupted load has left.
             await place.RequireUnusedAsync(cancellationToken);
-            await place.ClearAsync(cancellationToken);
+            await place.RemoveLoadedAsync(cancellationToken);
         }
 
         if (command.Identity is { } identity && place.Identity?.Id != identity.Id)

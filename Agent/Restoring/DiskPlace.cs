@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using SwarmOrleans.Agent.LocalVolumes;
 using SwarmOrleans.Agent.OffsiteBackups;
+using SwarmOrleans.Agent.OffsiteBackups.Mirroring;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Restoring;
@@ -32,11 +33,11 @@ internal abstract class DiskPlace(string content, string directory) : ISwapPlace
 
     public abstract CopyIdentity? Identity { get; set; }
 
-    protected string Content => content;
+    public string Content => content;
 
     protected string AsideDirectory => directory;
 
-    protected string AsideContent => Path.Combine(directory, DataName);
+    public string AsideContent => Path.Combine(directory, DataName);
 
     private string JournalFile => Path.Combine(directory, JournalName);
 
@@ -50,14 +51,23 @@ internal abstract class DiskPlace(string content, string directory) : ISwapPlace
         VolumeFiles.Exchange(staged, AsideContent);
     }
 
-    /// <summary>Creates an empty directory that the tasks may write to as they do to the content.</summary>
-    public string CreateEmptyLike(string path, BackupSnapshot dump)
+    public async Task RemoveLoadedAsync(CancellationToken cancellationToken)
     {
-        // The engine recreates a deleted directory as root's, so an empty one says less than the backup.
-        var followsContent = HasData(content) || dump.Ownership.Length == 0;
-        Directory.CreateDirectory(path);
-        DirectoryOwnership.Apply(path, followsContent ? DirectoryOwnership.Of(content) : dump.Ownership);
-        return path;
+        // An earlier release has begun the restore, with an empty directory.
+        if (Journal?.Layout is not { } layout)
+        {
+            await ClearAsync(cancellationToken);
+            return;
+        }
+
+        using var parent = Entry.OpenRoot(Path.GetDirectoryName(content)!);
+        using var loaded = parent.Find(Entry.NameOf(Path.GetFileName(content)));
+        if (loaded is not { Status.Kind: FileKind.Directory })
+        {
+            throw new BackupException("the restored content is no longer a directory");
+        }
+
+        await Task.Run(() => DumpStaging.RemoveLoaded(loaded.SharedPath, layout), cancellationToken);
     }
 
     /// <summary>Lets an empty directory stand for a former content that was missing, as the engine does.</summary>

@@ -35,6 +35,9 @@ internal interface ISwapPlace
     /// <summary>Empties the directory that is in place.</summary>
     Task ClearAsync(CancellationToken cancellationToken);
 
+    /// <summary>Removes from it the directories that a dump fills.</summary>
+    Task RemoveLoadedAsync(CancellationToken cancellationToken);
+
     /// <summary>Removes an empty volume that only the restore has created.</summary>
     Task RemoveIfEmptyAsync(CancellationToken cancellationToken);
 

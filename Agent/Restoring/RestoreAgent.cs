@@ -13,6 +13,8 @@ namespace SwarmOrleans.Agent.Restoring;
 internal sealed class RestoreAgent(
     VolumeAccess volumes, VolumeDownloader downloader, TaskCommands commands, IRepositories repositories)
 {
+    public LoadingVolumes Loading { get; init; } = new();
+
     public async Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
     {
         var command = await stream.ReceiveAsync<RestoreCommand>(cancellationToken);
@@ -68,6 +70,7 @@ internal sealed class RestoreAgent(
             && command.AsideName != command.Volume;
         var hasInput = command.Verb switch
         {
+            Verb.Download when command is { Backup: null, Layout: not null } => true,
             Verb.Download => command.Backup is { Access: not null, Items: [{ Snapshot: not null }] },
             Verb.Load => command.Backup is not null,
             _ => System.Enum.IsDefined(command.Verb),
@@ -109,14 +112,20 @@ internal sealed class RestoreAgent(
             case Verb.Download or Verb.Import when !swap.IsStaged:
                 await place.RequireReplaceableAsync(cancellationToken);
                 await place.CreateAsideAsync(cancellationToken);
-                var staged = imported ?? await DownloadAsync(place, command, cancellationToken);
-                await place.PutAsideAsync(staged, cancellationToken);
-                swap.Stage();
+                var staged = imported is null
+                    ? await DownloadAsync(place, command, cancellationToken)
+                    : new StagedContent(imported);
+                await place.PutAsideAsync(staged.Path, cancellationToken);
+                swap.Stage(staged.Layout);
+                break;
+            case Verb.Install:
+                await PrepareLoadAsync(place, swap, command, cancellationToken);
                 break;
             case Verb.Load:
                 await LoadAsync(place, swap, command, cancellationToken);
                 break;
             case Verb.Revert or Verb.Finish:
+                Loading.End(command.OperationId);
                 await VolumeFiles.RemoveAsync(place.DownloadDirectory, cancellationToken);
                 if (command.KeepsEmpty && swap.Content == RestoreContent.Restored)
                 {
@@ -154,51 +163,29 @@ internal sealed class RestoreAgent(
             }
 
             var staged = await DownloadAsync(new BindPlace(volumes, site, command), command, cancellationToken);
-            isFilled = site.FillIn(staged, command.Bind);
+            isFilled = site.FillIn(staged.Path, command.Bind);
         }
 
         return new RestoreReply { Content = isFilled ? RestoreContent.Restored : RestoreContent.Former };
     }
 
-    // Returns what is to be swapped in. A dump stays in the download directory.
-    private async Task<string> DownloadAsync(
-        DiskPlace place, RestoreCommand command, CancellationToken cancellationToken)
-    {
-        var item = command.Backup.Items[0];
-        var repository = repositories.Open(command.Backup.Access, BackupNames.RepositoryOf(item.Volume), item.Password);
-        var directory = Directory.CreateDirectory(place.DownloadDirectory).FullName;
-        using var disk = VolumeFiles.OpenDirectory(directory);
-        if (command.Bind is not null)
-        {
-            await VolumeFiles.ClearAsync(directory, cancellationToken);
-            await RequireRoomAsync();
-        }
+    private Task<StagedContent> DownloadAsync(
+        DiskPlace place, RestoreCommand command, CancellationToken cancellationToken) =>
+        new RestoreDownload(volumes.Disks, downloader, place, command).RunAsync(repositories, cancellationToken);
 
-        var staged = await downloader.WriteAsync(item, repository, directory, DiskUse.Restore, cancellationToken);
-        if (!Path.Exists(staged) || new FileInfo(staged).LinkTarget is not null)
+    private async Task PrepareLoadAsync(
+        DiskPlace place, ContentSwap swap, RestoreCommand command, CancellationToken cancellationToken)
+    {
+        if (swap.Content == RestoreContent.Former && place.Journal!.Layout is { KeepsPresent: true } layout)
         {
-            throw new BackupException($"snapshot {BackupNames.ShortId(item.Snapshot)} holds no file or directory");
+            await place.RequireUnusedAsync(cancellationToken);
+            await new DumpStaging(volumes.Disks, DiskUse.Restore)
+                .CompleteAsync(place.Content, place.AsideContent, layout, cancellationToken);
         }
 
         if (command.LoadsDump)
         {
-            await using var dump = File.OpenRead(Path.Combine(directory, BackupNames.DumpFile));
-            await TaskCommands.RequireOfPresetAsync(command.Backup, dump, cancellationToken);
-            await RequireRoomAsync();
-            staged = place.CreateEmptyLike(Path.Combine(directory, "empty"), item.Snapshot);
-            if (command.Bind is not null)
-            {
-                BindUpload.SetLineage(staged, item.Snapshot.Lineage);
-            }
-        }
-
-        await VolumeFiles.SyncAsync(disk);
-        return staged;
-
-        async Task RequireRoomAsync()
-        {
-            await volumes.Disks.MakeRoomAsync(directory, DiskUse.Restore, item.Snapshot.SizeBytes, cancellationToken);
-            volumes.Disks.Require(directory, DiskUse.Restore, item.Snapshot.SizeBytes);
+            Loading.Begin(command.OperationId, command.Volume);
         }
     }
 
@@ -212,7 +199,9 @@ internal sealed class RestoreAgent(
 
         using var disk = VolumeFiles.OpenDirectory(place.DownloadDirectory);
         await using var dump = File.OpenRead(Path.Combine(place.DownloadDirectory, BackupNames.DumpFile));
+        Loading.Begin(command.OperationId, command.Volume);
         await commands.LoadAsync(command.Backup, dump, cancellationToken);
+        Loading.End(command.OperationId);
         await VolumeFiles.SyncAsync(disk);
     }
 }

@@ -32,9 +32,9 @@ public interface IRepository
 
     /// <summary>Uploads a directory, which is the only entry of the snapshot. It reads every file.</summary>
     /// <param name="directory">An absolute path without symbolic links.</param>
-    /// <param name="snapshot">Its time, owner, lineage and mode.</param>
+    /// <param name="snapshot">Its time, owner, lineage and mode. With a dump's, these are its other files.</param>
     /// <param name="isLive">Files may vanish meanwhile.</param>
-    /// <param name="excluded">Absolute paths to leave out.</param>
+    /// <param name="excluded">Absolute paths to leave out. One that ends with a slash stays, but empty.</param>
     /// <param name="cancellationToken">Ends restic.</param>
     Task<Upload> UploadAsync(
         string directory,
@@ -96,14 +96,18 @@ public interface IRepository
 /// <param name="Files">Its regular files.</param>
 /// <param name="SizeBytes">Their size.</param>
 /// <param name="AddedBytes">What the repository did not have, before compression.</param>
-public sealed record Upload(string SnapshotId, long Files, long SizeBytes, long AddedBytes);
+public sealed record Upload(string SnapshotId, long Files, long SizeBytes, long AddedBytes)
+{
+    /// <summary>The files beside a dump, which its completion makes a part of it.</summary>
+    public Upload? OtherFiles { get; init; }
+}
 
 /// <summary>The snapshots that swarmd has made. Those that users have made themselves are in neither list.</summary>
 /// <param name="Complete">Oldest first.</param>
-/// <param name="IncompleteIds">Left by attempts that failed, or were provisional.</param>
+/// <param name="IncompleteIds">Left by failed or provisional attempts, or by dumps that have expired.</param>
 public sealed record SnapshotList(IReadOnlyList<BackupSnapshot> Complete, IReadOnlyList<string> IncompleteIds)
 {
-    /// <summary>The marks of series, and the snapshots of users.</summary>
+    /// <summary>The marks of series, the files beside dumps, and the snapshots of users.</summary>
     public IReadOnlyList<string> OtherIds { get; init; } = [];
 
     /// <summary>The snapshots whose own file cannot be read, so nothing else is known of them.</summary>

@@ -21,7 +21,8 @@ internal static partial class ResticOutput
     }
 
     /// <summary>The list of <c>snapshots --json</c>.</summary>
-    public static SnapshotList SnapshotsOf(string output) => Parse(output, "a list of snapshots", ListOf);
+    public static SnapshotList SnapshotsOf(string output, bool isWhole = true) =>
+        Parse(output, "a list of snapshots", root => ListOf(root, isWhole));
 
     /// <summary>What <c>forget --dry-run --json</c> would remove. Without snapshots, it prints nothing.</summary>
     public static List<string> ExpiredOf(string output) =>
@@ -40,11 +41,12 @@ internal static partial class ResticOutput
         Parse(output, "a configuration", root =>
             Convert.ToHexStringLower(Convert.FromHexString(root.GetProperty("id").ToString())));
 
-    private static SnapshotList ListOf(JsonElement root)
+    private static SnapshotList ListOf(JsonElement root, bool isWhole)
     {
         List<BackupSnapshot> complete = [];
         List<string> incomplete = [];
         List<string> others = [];
+        List<string> files = [];
         SortedSet<long> series = [];
         if (root.ValueKind == JsonValueKind.Null)
         {
@@ -66,7 +68,8 @@ internal static partial class ResticOutput
 
             if (!tags.Contains(SnapshotTags.Ours))
             {
-                others.Add(element.GetProperty("id").ToString());
+                var kind = tags.Contains(DumpTags.Files) ? files : others;
+                kind.Add(element.GetProperty("id").ToString());
                 continue;
             }
 
@@ -80,6 +83,10 @@ internal static partial class ResticOutput
             }
         }
 
+        // An unreadable snapshot may be the dump that the other files belong to.
+        var linked = DumpTags.Link(complete, files);
+        others.AddRange(isWhole ? linked : files);
+        incomplete.AddRange(files.Except(others));
         return new SnapshotList([.. complete.OrderBy(snapshot => snapshot.Time)], incomplete)
         {
             OtherIds = others,
@@ -95,6 +102,7 @@ internal static partial class ResticOutput
         var mode = ValueOf(SnapshotTags.Mode);
         var size = ValueOf(SnapshotTags.Size);
         var host = HostOf(element);
+        var isFallback = tags.Exists(tag => tag.StartsWith(SnapshotTags.FallbackOf, StringComparison.Ordinal));
         return new BackupSnapshot
         {
             Id = element.GetProperty("id").ToString(),
@@ -105,7 +113,9 @@ internal static partial class ResticOutput
             Ownership = ValueOf(SnapshotTags.Ownership),
             Listeners = ValueOf(SnapshotTags.Listeners),
             NestedVolumes = { SnapshotTags.NestedVolumesIn(tags) },
-            Lineage = ValueOf(SnapshotTags.Lineage),
+            Lineage = ValueOf(isFallback ? SnapshotTags.FallbackOf : SnapshotTags.Lineage),
+            IsFallback = isFallback,
+            Contents = DumpTags.ContentsIn(tags),
             Mode = System.Enum.GetValues<BackupMode>().FirstOrDefault(m => BackupNames.WordOf(m) == mode),
             SizeBytes = long.TryParse(size, CultureInfo.InvariantCulture, out var bytes) ? bytes : 0,
         };

@@ -30,7 +30,8 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
         {
             var command = Quick("snapshots", "--no-lock", "--json");
             await using var process = await launcher.StartAsync(command, cancellationToken);
-            var list = ResticOutput.SnapshotsOf(await process.FinishAsync());
+            var output = await process.FinishAsync();
+            var list = ResticOutput.SnapshotsOf(output, isWhole: !process.Errors.HasSkippedSnapshots);
             if (!process.Errors.HasSkippedSnapshots)
             {
                 return list;
@@ -56,7 +57,9 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     {
         directory = Path.TrimEndingDirectorySeparator(directory);
         var excludes = excluded.Select(path => $"--exclude={PatternOf(path)}");
-        var command = Transfer([.. BackupArguments(snapshot), .. excludes, "--", Path.GetFileName(directory)]) with
+        var tags = snapshot.Mode == BackupMode.Command ? DumpTags.Files : SnapshotTags.OfUpload(snapshot);
+        var arguments = BackupArguments(snapshot, tags);
+        var command = Transfer([.. arguments, .. excludes, "--", Path.GetFileName(directory)]) with
         {
             WorkingDirectory = Path.GetDirectoryName(directory) ?? "/",
             MayFilesVanish = isLive,
@@ -73,7 +76,8 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
         // The writer runs only once, so a command that can be repeated waits for the lock.
         await launcher.RunAsync(Quick("cat", "config"), cancellationToken);
 
-        var command = Transfer([.. BackupArguments(snapshot), "--stdin", $"--stdin-filename={file}"]);
+        var arguments = BackupArguments(snapshot, SnapshotTags.OfUpload(snapshot));
+        var command = Transfer([.. arguments, "--stdin", $"--stdin-filename={file}"]);
         await using var process = await launcher.StartAsync(command, cancellationToken);
         var output = process.ReadOutputAsync();
         process.IsWaitingForCaller = true;
@@ -199,15 +203,16 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     }
 
     private static string PatternOf(string path) =>
-        string.Concat(path.Select(c => c is '*' or '?' or '[' or '\\' ? $"\\{c}" : $"{c}"));
+        string.Concat(path.Select(c => c is '*' or '?' or '[' or '\\' ? $"\\{c}" : $"{c}"))
+        + (path.EndsWith('/') ? "*" : "");
 
-    private string[] BackupArguments(BackupSnapshot snapshot)
+    private string[] BackupArguments(BackupSnapshot snapshot, string tags)
     {
         var at = snapshot.Time?.ToDateTimeOffset() ?? time.GetUtcNow();
         return
         [
             "backup", "--force", "--json", "--quiet", $"--host={BackupSeries.HostOf(snapshot)}",
-            "--tag", SnapshotTags.OfUpload(snapshot),
+            "--tag", tags,
             "--time", at.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture),
         ];
     }

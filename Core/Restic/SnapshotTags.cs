@@ -15,6 +15,9 @@ internal static class SnapshotTags
     public const string Listeners = "listeners=";
     public const string SeriesMark = "swarmorleans-series";
 
+    // Takes the place of the lineage, so that no release's retention selects the snapshot.
+    public const string FallbackOf = "fallback-of=";
+
     // Followed by VOLUME:PATH. The path is percent-encoded, because it may have commas.
     private const string Lacks = "lacks=";
 
@@ -25,7 +28,8 @@ internal static class SnapshotTags
         var ownership = snapshot.Ownership.Length == 0 ? "" : $",{Ownership}{snapshot.Ownership}";
         var listeners = snapshot.Listeners.Length == 0 ? "" : $",{Listeners}{snapshot.Listeners}";
         var nested = snapshot.NestedVolumes.Select(pair => $",{Lacks}{pair.Value}:{Uri.EscapeDataString(pair.Key)}");
-        return Ours + mode + LineageOf(snapshot) + run + ownership + listeners + string.Concat(nested);
+        return Ours + mode + LineageOf(snapshot) + run + ownership + listeners + string.Concat(nested)
+            + DumpTags.Of(snapshot.Contents);
     }
 
     public static Dictionary<string, string> NestedVolumesIn(IEnumerable<string> tags)
@@ -42,7 +46,9 @@ internal static class SnapshotTags
         return volumes;
     }
 
-    public static string OfCompletion(Upload upload) => $"{Complete},{Size}{upload.SizeBytes}";
+    public static string OfCompletion(Upload upload) =>
+        $"{Complete},{Size}{upload.SizeBytes + (upload.OtherFiles?.SizeBytes ?? 0)}"
+        + DumpTags.OfFiles(upload.OtherFiles);
 
     public static string OfRetention(BackupSnapshot newest) => $"{Ours},{Complete}{LineageOf(newest)}";
 
@@ -50,6 +56,7 @@ internal static class SnapshotTags
     private static string LineageOf(BackupSnapshot snapshot)
     {
         var hasNone = snapshot.Lineage.Length == 0 && snapshot.Mode == BackupMode.Unspecified;
-        return hasNone ? "" : $",{Lineage}{snapshot.Lineage}";
+        var key = snapshot.IsFallback ? FallbackOf : Lineage;
+        return hasNone ? "" : $",{key}{snapshot.Lineage}";
     }
 }

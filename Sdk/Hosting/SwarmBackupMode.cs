@@ -20,4 +20,7 @@ public enum SwarmBackupMode
 
     /// <summary>No backup.</summary>
     Off,
+
+    /// <summary>A dump of MySQL.</summary>
+    MySql,
 }

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Control.OffsiteBackups;
@@ -11,6 +12,9 @@ namespace SwarmOrleans.Silo.OffsiteBackups;
 /// <param name="IsTransient">It is retried before its next due time.</param>
 internal sealed record BackupOutcome(BackupResult? Result, string Message = "", bool IsTransient = true)
 {
+    /// <summary>The file backup that has followed a dump. Its failure is not the dump's.</summary>
+    public BackupOutcome? Fallback { get; init; }
+
     /// <summary>The failures that a target, a node or the state of the swarm can cause.</summary>
     public static bool IsExpected(Exception error) =>
         error is IOException or UnauthorizedAccessException or NodeStreamException or UseCaseException
@@ -22,6 +26,16 @@ internal sealed record BackupOutcome(BackupResult? Result, string Message = "", 
     public BackupRecord ApplyTo(BackupRecord stored, DateTimeOffset now)
     {
         var record = new BackupRecord(stored) { IsRunning = false, RetryAt = null };
+        if (Fallback is not null)
+        {
+            record.Fallback = new BackupFallback
+            {
+                AttemptedAt = now.ToTimestamp(),
+                LastGood = Fallback.Result?.Snapshot ?? stored.Fallback?.LastGood,
+                Error = Fallback.Result is null ? Fallback.Message : "",
+            };
+        }
+
         if (Result is not null)
         {
             var isSameKind = stored.LastGood?.Snapshot.Mode == Result.Snapshot.Mode

@@ -28,11 +28,30 @@ internal sealed class BackupRunner(
     public async Task<IReadOnlyList<BackupOutcome>> RunAsync(
         BackupTarget target, IReadOnlyList<BackupUnit> job, DateTimeOffset start, CancellationToken cancellationToken)
     {
+        var outcomes = await AttemptAsync(target, job, start, isFallback: false, cancellationToken);
+        var now = time.GetUtcNow();
+        var files = FallbackBackups.JobAfter(store.Current, job[0], outcomes[0].Result is not null, now);
+        if (files.Count == 0)
+        {
+            return outcomes;
+        }
+
+        var parts = await AttemptAsync(target, files, now, isFallback: true, cancellationToken);
+        return [outcomes[0] with { Fallback = parts.FirstOrDefault(part => part.Result is null, parts[0]) }];
+    }
+
+    private async Task<IReadOnlyList<BackupOutcome>> AttemptAsync(
+        BackupTarget target,
+        IReadOnlyList<BackupUnit> job,
+        DateTimeOffset start,
+        bool isFallback,
+        CancellationToken cancellationToken)
+    {
         try
         {
             var run = store.Current.Find<BackupRecord>(job[0].Id)?.Run ?? "";
             return job[0].IsVolume
-                ? await RunVolumesAsync(target, job, start, run, cancellationToken)
+                ? await RunVolumesAsync(target, job, start, run, isFallback, cancellationToken)
                 : await RunClusterAsync(target, job, start, run, cancellationToken);
         }
         catch (Exception e) when (BackupOutcome.IsExpected(e))
@@ -85,7 +104,7 @@ internal sealed class BackupRunner(
         return [.. job.Select(unit => outcomes[unit.Id])];
     }
 
-    private async Task<IReadOnlyList<BackupOutcome>> RunVolumesAsync(
+    private async Task<BackupCommand> PrepareVolumesAsync(
         BackupTarget target,
         IReadOnlyList<BackupUnit> job,
         DateTimeOffset start,
@@ -112,6 +131,24 @@ internal sealed class BackupRunner(
             item.Password = password;
             item.Snapshot.Series = BackupHealth.OwnSeries(view);
             item.Snapshot.Run = run;
+        }
+
+        return command;
+    }
+
+    private async Task<IReadOnlyList<BackupOutcome>> RunVolumesAsync(
+        BackupTarget target,
+        IReadOnlyList<BackupUnit> job,
+        DateTimeOffset start,
+        string run,
+        bool isFallback,
+        CancellationToken cancellationToken)
+    {
+        var command = await PrepareVolumesAsync(target, job, start, run, cancellationToken);
+        var view = store.Current;
+        if (isFallback)
+        {
+            FallbackBackups.Mark(view, job[0], command);
         }
 
         var isStop = command.Mode == BackupMode.Stop;
@@ -147,7 +184,8 @@ internal sealed class BackupRunner(
                 Staging = reply.Staging,
                 Dump = command.Mode == BackupMode.Command ? DumpCommands.OriginOf(view, command, reply) : null,
             };
-            outcomes.Add(await ConfirmAsync(target, unit, result, cancellationToken));
+            var outcome = await ConfirmAsync(target, unit, result, cancellationToken);
+            outcomes.Add(outcome.Message.Length > 0 ? outcome : outcome with { Message = reply.Warning });
         }
 
         return outcomes;
@@ -172,7 +210,8 @@ internal sealed class BackupRunner(
         var series = snapshots.Complete
             .Where(s => s.Owner == asked.Owner && s.Lineage == asked.Lineage && s.Series == asked.Series)
             .ToList();
-        if (series.FindLast(snapshot => snapshot.Time.Seconds == asked.Time.Seconds) is not { } found)
+        var sameKind = series.FindAll(snapshot => snapshot.IsFallback == asked.IsFallback);
+        if (sameKind.FindLast(snapshot => snapshot.Time.Seconds == asked.Time.Seconds) is not { } found)
         {
             return new BackupOutcome(null, $"the leader does not find the new snapshot at {target.Access.Url}");
         }
@@ -183,12 +222,14 @@ internal sealed class BackupRunner(
         try
         {
             await checker.AfterBackupAsync(target, unit.Repository, snapshots, cancellationToken);
-            if (snapshots.IncompleteIds.Count > 0)
+            var unwanted = FallbackBackups.ExpiredIn(store.Current, series, time.GetUtcNow());
+            unwanted.AddRange(snapshots.IncompleteIds);
+            if (unwanted.Count > 0)
             {
-                await repository.ForgetAsync(snapshots.IncompleteIds, cancellationToken);
+                await repository.ForgetAsync(unwanted, cancellationToken);
             }
 
-            if (series.Count > target.Settings.KeepLast)
+            if (!found.IsFallback && sameKind.Count > target.Settings.KeepLast)
             {
                 var expired = await repository.FindExpiredAsync(found, target.Settings, cancellationToken);
                 await repository.ForgetAsync(SizeDrops.Spare(expired, drops), cancellationToken);

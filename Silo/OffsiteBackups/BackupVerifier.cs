@@ -38,13 +38,14 @@ internal sealed class BackupVerifier(
 
         var snapshot = view.Find<BackupRecord>(unit.Id)?.LastGood?.Snapshot
             ?? throw UseCaseException.Precondition($"{unit.Title} has no good backup");
-        var error = await RunAsync(new Attempt(target, unit, snapshot, request, IsTrial: false), cancellationToken);
+        var attempt = new Attempt(target, unit, snapshot, request, IsTrial: false);
+        var error = await RunAsync(attempt, cancellationToken);
         if (error.Length > 0)
         {
             throw UseCaseException.Precondition(error);
         }
 
-        return snapshot;
+        return new BackupSnapshot(snapshot) { Unproven = { attempt.Unproven } };
     }
 
     /// <summary>A verification that loads a dump, with what the node can spare. Throws if it cannot be tried.</summary>
@@ -98,6 +99,13 @@ internal sealed class BackupVerifier(
 
             record.VerifiedAt = time.GetUtcNow().ToTimestamp();
             record.VerifyError = error;
+            if (loadError?.Length > 0 && record.LoadError.Length == 0 && FallbackBackups.AreAllowed(view, unit))
+            {
+                // The volume may have no backup that can be restored.
+                record.Run = record.IsRequested ? record.Run : "";
+                record.IsRequested = true;
+            }
+
             record.LoadError = loadError ?? record.LoadError;
             var isRestored = error.Length == 0 && (!isDump || loadError?.Length == 0);
             if (isRestored)
@@ -108,6 +116,7 @@ internal sealed class BackupVerifier(
             if (isRestored || isTrial)
             {
                 record.Trial = new BackupTrial { EndedAt = record.VerifiedAt, SnapshotId = snapshot.Id };
+                record.Trial.Unproven.AddRange(attempt.Unproven);
             }
         }
     }
@@ -178,10 +187,12 @@ internal sealed class BackupVerifier(
         var password = await repositories.PasswordAsync(target, unit.Repository, cancellationToken);
         command.IsTrial = isTrial;
         command.Access = target.Access;
-        command.Items.Add(new BackupItem { Volume = unit.Volume, Password = password, Snapshot = snapshot });
+        var tried = ScratchLoads.AsRestored(store.Current, unit, snapshot);
+        command.Items.Add(new BackupItem { Volume = unit.Volume, Password = password, Snapshot = tried });
         try
         {
-            await agents.RunAsync(nodeId, command, cancellationToken);
+            var reply = await agents.RunAsync(nodeId, command, cancellationToken);
+            attempt.Unproven.AddRange(reply.Unproven);
             return "";
         }
         catch (NodeStreamException e) when (!e.IsTransient)
@@ -200,5 +211,8 @@ internal sealed class BackupVerifier(
     }
 
     private sealed record Attempt(
-        BackupTarget Target, BackupUnit Unit, BackupSnapshot Snapshot, VerifyBackupRequest Request, bool IsTrial);
+        BackupTarget Target, BackupUnit Unit, BackupSnapshot Snapshot, VerifyBackupRequest Request, bool IsTrial)
+    {
+        public List<string> Unproven { get; } = [];
+    }
 }

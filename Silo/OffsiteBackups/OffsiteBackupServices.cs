@@ -19,6 +19,7 @@ internal static class OffsiteBackupServices
         services.AddSingleton<RepositoryChecker>();
         services.AddSingleton<StoppedBackups>();
         services.AddSingleton<IBackupRunner, BackupRunner>();
+        services.AddSingleton<DumpPlanner>();
         services.AddSingleton<RestorePlanner>();
         services.AddSingleton<RestoreJobs>();
         services.AddSingleton<LegacyRestoreRunner>();

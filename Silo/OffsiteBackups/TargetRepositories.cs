@@ -132,7 +132,7 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
         var marked = list.Complete.Select(snapshot => new BackupSnapshot(snapshot)
         {
             IsForeign = !eligible.Contains(snapshot.Id),
-            IsDamaged = damaged.Contains(snapshot.Id),
+            IsDamaged = snapshot.IsDamaged || damaged.Any(id => id == snapshot.Id || id == snapshot.Contents?.FilesId),
         });
         return list with { Complete = [.. marked] };
     }

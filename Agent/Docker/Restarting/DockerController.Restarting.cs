@@ -23,6 +23,11 @@ internal sealed partial class DockerController : IRestartableContainer
             state.Paused = false;
         }
 
+        if (ContainerHealth.HasFailed(container) && engine.LoadingVolumes.AreMountedBy(container))
+        {
+            container.State!.Health!.Status = "starting";
+        }
+
         NoteHealth(container);
         return ContainerObservations.Of(container);
     }

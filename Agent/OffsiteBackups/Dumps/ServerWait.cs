@@ -8,6 +8,8 @@ namespace SwarmOrleans.Agent.OffsiteBackups;
 /// </summary>
 internal sealed class ServerWait(ContainerShell shell, TimeProvider time)
 {
+    private const int KilledStatus = 137;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
@@ -25,6 +27,11 @@ internal sealed class ServerWait(ContainerShell shell, TimeProvider time)
         if (command.ReadyCommand.Length > 0)
         {
             var result = await shell.RunAsync(command.ReadyCommand, cancellationToken);
+            if (result.Status == KilledStatus)
+            {
+                throw new TaskException("the database has exited before the load; see its logs", isTemporary: true);
+            }
+
             if (result.Status != 0)
             {
                 throw new TaskException($"the database is not ready for the dump{result.Errors}");

@@ -35,7 +35,7 @@ internal sealed class Mirror
     /// <param name="isFinal">The source stands still, so any error is fatal. Otherwise the entry is skipped.</param>
     /// <param name="requireSpace">Throws, but no <see cref="IOException"/>, unless so many bytes may be added.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    /// <param name="skipped">Paths to leave out, relative to the source.</param>
+    /// <param name="skipped">Paths to leave out, relative to the source. One with a final slash stays empty.</param>
     public static long Run(
         string source,
         string target,
@@ -90,6 +90,11 @@ internal sealed class Mirror
 
     private void CopyDirectory(Entry source, Entry copy, byte[] prefix)
     {
+        if (prefix.Length > 0 && _skipped.Exists(skipped => skipped.AsSpan(..^1).SequenceEqual(prefix)))
+        {
+            return;
+        }
+
         foreach (var name in copy.Names())
         {
             _cancellation.ThrowIfCancellationRequested();

@@ -44,7 +44,7 @@ internal sealed partial class ContainerPauser(
     /// <summary>Runs <paramref name="copy"/> while no container can write to the volumes.</summary>
     /// <returns>For how long containers were paused.</returns>
     public async Task<TimeSpan> RunAsync(
-        IReadOnlyList<string> volumes,
+        PausedVolumes volumes,
         TimeSpan limit,
         Func<CancellationToken, Task> copy,
         CancellationToken cancellationToken)
@@ -117,12 +117,12 @@ internal sealed partial class ContainerPauser(
 
     // A pause ends a container's start period, after which failed health checks count.
     private async Task<IReadOnlyList<VolumeWriter>> AwaitStartedAsync(
-        IReadOnlyList<string> volumes, CancellationToken cancellationToken)
+        PausedVolumes volumes, CancellationToken cancellationToken)
     {
         var begin = time.GetTimestamp();
         while (true)
         {
-            var writers = await containers.WritersAsync(volumes, cancellationToken);
+            var writers = await volumes.WritersAsync(containers, cancellationToken);
             if (writers.FirstOrDefault(w => w is { IsStarting: true, IsPaused: false }) is not { } starting)
             {
                 return writers;
@@ -138,9 +138,9 @@ internal sealed partial class ContainerPauser(
     }
 
     private async Task RequireStillPausedAsync(
-        IReadOnlyList<string> volumes, IReadOnlyList<VolumeWriter> before, CancellationToken cancellationToken)
+        PausedVolumes volumes, IReadOnlyList<VolumeWriter> before, CancellationToken cancellationToken)
     {
-        var after = await containers.WritersAsync(volumes, cancellationToken);
+        var after = await volumes.WritersAsync(containers, cancellationToken);
         var changed = after.FirstOrDefault(w => !w.IsPaused || !before.Any(b => b.Id == w.Id))
             ?? before.FirstOrDefault(b => !after.Any(w => w.Id == b.Id));
         if (changed is not null)

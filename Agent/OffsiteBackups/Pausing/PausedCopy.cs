@@ -12,6 +12,9 @@ internal sealed record StagedVolume(string Name, string Source, string Copy)
     /// <summary>The paths to leave out, relative to the source.</summary>
     public IReadOnlyList<string> Skipped { get; init; } = [];
 
+    /// <summary>The task whose data directories are left out, and which is not paused; may be empty.</summary>
+    public string ServerTaskId { get; init; } = "";
+
     /// <summary>The regular files of the copy.</summary>
     public long Files { get; set; }
 }
@@ -78,7 +81,8 @@ internal sealed class PausedCopy(
         long size = 0;
         if (!ContentCopier.CanClone(directory))
         {
-            var sizes = await Task.WhenAll(volumes.Select(v => VolumeFiles.MeasureAsync(v.Source, cancellationToken)));
+            var sizes = await Task.WhenAll(
+                volumes.Select(v => VolumeFiles.MeasureAsync(v.Source, v.Skipped, cancellationToken)));
             size = sizes.Sum() ?? 0;
 
             // Unused images must not be the reason for a warning that the space is running out.
@@ -104,6 +108,7 @@ internal sealed class PausedCopy(
         CancellationToken cancellationToken)
     {
         var names = volumes.Select(v => v.Name).ToList();
+        var paused = new PausedVolumes(names, volumes[0].ServerTaskId);
         await PassAsync(volumes, isFinal: false, claim, cancellationToken);
 
         // While the copy is being written back, a database's fsync takes long, and cannot be paused.
@@ -116,13 +121,13 @@ internal sealed class PausedCopy(
         await PassAsync(volumes, isFinal: false, claim, cancellationToken);
         var estimate = time.GetElapsedTime(catchUp);
         if (estimate > HopelessFactor * limit
-            && (await containers.WritersAsync(names, cancellationToken)).Any(w => !w.IsPaused))
+            && (await paused.WritersAsync(containers, cancellationToken)).Any(w => !w.IsPaused))
         {
             throw ContainerPauser.TooSlow($"a trial copy took {(long)estimate.TotalSeconds}s, far more than", limit);
         }
 
         var begin = time.GetUtcNow();
-        var pause = await pauser.RunAsync(names, limit, FinalPassAsync, cancellationToken);
+        var pause = await pauser.RunAsync(paused, limit, FinalPassAsync, cancellationToken);
 
         // A container may have come and gone during the pause.
         foreach (var name in names)

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Text;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Docker;
@@ -6,129 +8,104 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.OffsiteBackups.Scratch;
 
-/// <summary>Loads a dump into a scratch task, which has either passed its health check or has none.</summary>
-internal delegate Task ScratchLoad(ContainerShell shell, bool isHealthy);
+/// <summary>Works in a scratch container that has started.</summary>
+internal delegate Task ScratchWork(ContainerShell shell, ContainerInspector inspect);
 
-/// <summary>
-/// Runs a restore command in a scratch copy of its task, one at a time. Only a failure of that command is not
-/// transient, because nothing else counts against the dump.
-/// </summary>
+/// <summary>Runs scratch copies of tasks. Its own failures are transient <see cref="BackupException"/>s.</summary>
 /// <param name="client">The engine.</param>
 /// <param name="owner">Tells this agent's containers from those of others on the same engine.</param>
 /// <param name="disablesExec">The node runs no commands in tasks.</param>
-/// <param name="time">Clock.</param>
-internal sealed class ScratchContainers(DockerClient client, string owner, bool disablesExec, TimeProvider time)
+internal sealed class ScratchContainers(DockerClient client, string owner, bool disablesExec)
 {
     private const string Label = "swarmorleans.scratch";
-    private const string Hint = "it has empty volumes, no network and no bind mounts";
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+    private readonly ConcurrentDictionary<string, bool> _namesInUse = new();
 
-    private readonly KeyedGate _turn = new();
-
-    /// <summary>Removes what an earlier agent has left.</summary>
-    public Task CleanUpAsync() => _turn.RunAsync("", RemoveAllAsync, CancellationToken.None);
-
-    public Task RunAsync(BackupCommand command, ScratchLoad load, CancellationToken cancellationToken)
-    {
-        return _turn.RunAsync("", RunAndRemoveAsync, cancellationToken);
-
-        async Task RunAndRemoveAsync()
-        {
-            try
-            {
-                await Errors.TranslateAsync(() => LoadAsync(command, load, cancellationToken));
-            }
-            catch (TaskException e)
-            {
-                throw new BackupException($"cannot run the scratch task: {e.Message}", isTransient: true);
-            }
-            finally
-            {
-                await RemoveAllAsync();
-            }
-        }
-    }
-
-    private async Task LoadAsync(BackupCommand command, ScratchLoad load, CancellationToken cancellationToken)
-    {
-        var task = await FindTaskAsync(command, cancellationToken);
-        var lacking = string.Join(", ", ScratchParameters.LackingIn(task, command));
-        var id = await CreateAsync(task, command, cancellationToken);
-        try
-        {
-            await Errors.TranslateAsync(() => StartAndLoadAsync(id, load, cancellationToken));
-        }
-        catch (Exception e) when (lacking.Length > 0 && e is TaskException or BackupException)
-        {
-            var isInconclusive = command.IsTrial || e is TaskException;
-            throw new BackupException($"{e.Message}; the scratch task lacks the bound {lacking}", isInconclusive);
-        }
-    }
-
-    private async Task StartAndLoadAsync(string id, ScratchLoad load, CancellationToken cancellationToken)
-    {
-        await client.Containers.StartContainerAsync(id, new ContainerStartParameters(), cancellationToken);
-        var isHealthy = await AwaitHealthyAsync(id, cancellationToken);
-        var shell = new ContainerShell((spec, stop) => ExecProcess.StartAsync(client.Exec, id, spec, stop));
-        try
-        {
-            await load(shell, isHealthy);
-        }
-        catch (BackupException)
-        {
-            await InspectAsync(id, cancellationToken);
-            throw;
-        }
-        catch (Exception e) when (e is TaskException or DockerApiException)
-        {
-            RequireRunning(await InspectAsync(id, cancellationToken));
-            throw;
-        }
-    }
-
-    private static void RequireRunning(ContainerInspectResponse scratch)
-    {
-        if (scratch.State is { Running: false } state)
-        {
-            throw new TaskException($"it exited with status {state.ExitCode}; {Hint}");
-        }
-    }
-
-    private async Task<ContainerInspectResponse> FindTaskAsync(
-        BackupCommand command, CancellationToken cancellationToken)
+    /// <summary>The container of a task, which need not run.</summary>
+    public async Task<ContainerInspectResponse> FindTaskAsync(string taskId, CancellationToken cancellationToken)
     {
         if (disablesExec)
         {
-            throw new TaskException("restore commands cannot run on a node with --disable-exec");
+            throw CannotRun("restore commands cannot run on a node with --disable-exec");
         }
 
-        if (await ListAsync($"com.docker.swarm.task.id={command.TaskId}", cancellationToken) is not [var original, ..])
+        try
         {
-            throw new TaskException($"task {command.TaskId} has no container");
+            return await Errors.TranslateAsync(FindAsync);
+        }
+        catch (TaskException e)
+        {
+            throw CannotRun(e.Message);
         }
 
-        return await client.Containers.InspectContainerAsync(original.ID, cancellationToken);
+        async Task<ContainerInspectResponse> FindAsync()
+        {
+            if (await ListAsync($"com.docker.swarm.task.id={taskId}", cancellationToken) is not [var original, ..])
+            {
+                throw new TaskException($"task {taskId} has no container");
+            }
+
+            return await client.Containers.InspectContainerAsync(original.ID, cancellationToken);
+        }
     }
 
-    private async Task<string> CreateAsync(
-        ContainerInspectResponse task, BackupCommand command, CancellationToken cancellationToken)
+    /// <summary>Starts a container, works in it, and removes it. No other that runs may have its name.</summary>
+    public async Task RunAsync(
+        ContainerInspectResponse task,
+        CreateContainerParameters parameters,
+        ScratchWork work,
+        CancellationToken cancellationToken)
     {
-        var parameters = ScratchParameters.Of(task, command.TaskId, command.MemoryBytes);
-        parameters.Name = $"swarmorleans-scratch-{command.TaskId}";
+        var name = $"/{parameters.Name}";
         parameters.Labels = new Dictionary<string, string> { [Label] = owner };
-        await RemoveAllAsync();
-        if (command.IsTrial)
+        await CleanUpAsync();
+        _namesInUse[name] = true;
+        try
         {
-            var memoryInfo = await File.ReadAllLinesAsync("/proc/meminfo", cancellationToken);
-            SpareResources.RequireMemory(memoryInfo, parameters.HostConfig!.Memory);
+            await Errors.TranslateAsync(CreateAndWorkAsync);
+        }
+        catch (TaskException e)
+        {
+            throw CannotRun(e.Message);
+        }
+        finally
+        {
+            _namesInUse.TryRemove(name, out _);
+            await CleanUpAsync();
         }
 
-        // The engine would complete a cancelled request after the clean-up.
-        var id = (await client.Containers.CreateContainerAsync(parameters, CancellationToken.None)).ID;
-        CopyOwnership(task, await client.Containers.InspectContainerAsync(id, cancellationToken));
-        return id;
+        async Task CreateAndWorkAsync()
+        {
+            // The engine would complete a cancelled request after the clean-up.
+            var id = (await client.Containers.CreateContainerAsync(parameters, CancellationToken.None)).ID;
+            CopyOwnership(task, await client.Containers.InspectContainerAsync(id, cancellationToken));
+            await StartAndWorkAsync(id, work, cancellationToken);
+        }
     }
+
+    /// <summary>Removes the containers that are not in use, also those that an earlier agent has left.</summary>
+    public async Task CleanUpAsync()
+    {
+        try
+        {
+            await Errors.TranslateAsync(async () =>
+            {
+                var parameters = new ContainerRemoveParameters { Force = true, RemoveVolumes = true };
+                var all = await ListAsync($"{Label}={owner}", CancellationToken.None);
+                foreach (var container in all.Where(container => !container.Names.Any(_namesInUse.ContainsKey)))
+                {
+                    await client.Containers.RemoveContainerAsync(container.ID, parameters, CancellationToken.None);
+                }
+            });
+        }
+        catch (TaskException)
+        {
+            // The next load or the next agent removes them.
+        }
+    }
+
+    private static BackupException CannotRun(string cause) =>
+        new($"cannot run the scratch task: {cause}", isTransient: true);
 
     private static void CopyOwnership(ContainerInspectResponse task, ContainerInspectResponse scratch)
     {
@@ -141,28 +118,40 @@ internal sealed class ScratchContainers(DockerClient client, string owner, bool 
         }
     }
 
-    // False if it has no health check.
-    private async Task<bool> AwaitHealthyAsync(string id, CancellationToken cancellationToken)
+    private async Task StartAndWorkAsync(string id, ScratchWork work, CancellationToken cancellationToken)
     {
-        var began = time.GetTimestamp();
-        while (true)
+        await client.Containers.StartContainerAsync(id, new ContainerStartParameters(), cancellationToken);
+        var shell = new ContainerShell((spec, stop) => ExecProcess.StartAsync(client.Exec, id, spec, stop));
+        try
         {
-            var scratch = await InspectAsync(id, cancellationToken);
-            RequireRunning(scratch);
-            var health = scratch.State!.Health?.Status;
-            if (health is null or "healthy")
-            {
-                return health is not null;
-            }
-
-            if (time.GetElapsedTime(began) >= ScratchParameters.StartLimit)
-            {
-                throw new TaskException(
-                    $"it is not healthy after {ScratchParameters.StartLimit.TotalMinutes}m; {Hint}");
-            }
-
-            await time.DelayAsync(PollInterval, cancellationToken);
+            await work(shell, stop => RequireRunningAsync(id, stop));
         }
+        catch (BackupException)
+        {
+            await InspectAsync(id, cancellationToken);
+            throw;
+        }
+        catch (Exception e) when (e is TaskException or DockerApiException)
+        {
+            await RequireRunningAsync(id, cancellationToken);
+            throw;
+        }
+    }
+
+    private async Task<ContainerInspectResponse?> RequireRunningAsync(string id, CancellationToken cancellationToken)
+    {
+        var scratch = await InspectAsync(id, cancellationToken);
+        if (scratch.State is not { Running: false } state)
+        {
+            return scratch;
+        }
+
+        var parameters = new ContainerLogsParameters { ShowStdout = true, ShowStderr = true, Tail = "10" };
+        using var logs = await client.Containers.GetContainerLogsAsync(id, parameters, cancellationToken);
+        var (output, errors) = await logs.ReadOutputToEndAsync(cancellationToken);
+        var tail = new OutputTail();
+        await tail.WriteAsync(Encoding.UTF8.GetBytes(output + errors), cancellationToken);
+        throw new TaskException($"without its data and a network, it exited with status {state.ExitCode}{tail}");
     }
 
     /// <exception cref="TaskException">It has run out of memory.</exception>
@@ -177,25 +166,6 @@ internal sealed class ScratchContainers(DockerClient client, string owner, bool 
         }
 
         return container;
-    }
-
-    private async Task RemoveAllAsync()
-    {
-        try
-        {
-            await Errors.TranslateAsync(async () =>
-            {
-                var parameters = new ContainerRemoveParameters { Force = true, RemoveVolumes = true };
-                foreach (var container in await ListAsync($"{Label}={owner}", CancellationToken.None))
-                {
-                    await client.Containers.RemoveContainerAsync(container.ID, parameters, CancellationToken.None);
-                }
-            });
-        }
-        catch (TaskException)
-        {
-            // The next load or the next agent removes them.
-        }
     }
 
     private Task<IList<ContainerListResponse>> ListAsync(string label, CancellationToken cancellationToken)

@@ -4,33 +4,124 @@ using SwarmOrleans.Restic;
 
 namespace SwarmOrleans.Agent.OffsiteBackups.Scratch;
 
-/// <summary>Loads a dump from the target into a scratch task, which must not fill the disk.</summary>
-internal sealed class ScratchLoader(VolumeAccess volumes, ScratchContainers containers, TaskCommands commands)
+/// <summary>
+/// Loads a dump from the target into a scratch task, one at a time, by the code of a restore. Only a failure of the
+/// restore command is not transient, because nothing else counts against the dump.
+/// </summary>
+internal sealed class ScratchLoader(
+    VolumeAccess volumes, VolumeDownloader downloader, ScratchContainers containers, TaskCommands commands)
 {
-    public async Task RunAsync(BackupCommand command, IRepository repository, CancellationToken cancellationToken)
+    // No volume has a slash in its name.
+    private const string StagingKey = "scratch/";
+
+    // What a preset's check exits with if the image cannot load the dump.
+    private const int RefusedStatus = 3;
+
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly KeyedGate _turns = new();
+
+    /// <summary>Asks the image of a task whether it can load a dump. No server is started.</summary>
+    public async Task CheckAsync(BackupCommand command, BackupReply reply, CancellationToken cancellationToken)
+    {
+        var task = await containers.FindTaskAsync(command.TaskId, cancellationToken);
+        var parameters = ScratchParameters.OfIdle(task, command, CheckTimeout);
+        await _turns.RunAsync(
+            command.TaskId,
+            () => containers.RunAsync(task, parameters, AskAsync, cancellationToken),
+            cancellationToken);
+
+        async Task AskAsync(ContainerShell shell, ContainerInspector inspect)
+        {
+            var result = await shell.RunAsync(command.Command, cancellationToken);
+            if (result.Status != 0)
+            {
+                throw new BackupException($"{result.Errors}".TrimStart(':', ' '), result.Status != RefusedStatus);
+            }
+
+            reply.Directories.AddRange(DumpDescriptions.Parse(result.Output, command.DumpedMounts).Directories);
+        }
+    }
+
+    public async Task RunAsync(
+        BackupCommand command, BackupReply reply, IRepository repository, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _turns.RunAsync(
+                "", () => volumes.StageAsync(StagingKey, WatchAsync, cancellationToken), cancellationToken);
+        }
+        catch (Exception e) when (e is DiskFullException or IOException or UnauthorizedAccessException)
+        {
+            throw new BackupException(e.Message, isTransient: true);
+        }
+
+        async Task WatchAsync(string directory, CancellationToken stop)
+        {
+            var size = VolumeDownloader.OwnBytesOf(command.Items[0].Snapshot);
+            var files = await DownloadFilesAsync(command, reply, repository, directory, stop);
+            using var claim = await volumes.Disks.ClaimAsync(directory, DiskUse.Staging, size, stop);
+            var task = await containers.FindTaskAsync(command.TaskId, stop);
+            var mounts = new ScratchMounts(task, command, directory, volumes.Disks);
+            await mounts.PrepareAsync(files, stop);
+            await claim.WatchAsync(inner => LoadAsync(command, mounts, repository, inner), stop);
+            reply.Unproven.Add("logins of clients, because the scratch task has no network");
+            reply.Unproven.AddRange(mounts.Lacking.Select(mount => $"a start with the files in {mount.Destination}"));
+        }
+    }
+
+    private async Task<string?> DownloadFilesAsync(
+        BackupCommand command, BackupReply reply, IRepository repository, string directory, CancellationToken stop)
     {
         var snapshot = command.Items[0].Snapshot;
-        var (root, _) = await volumes.Engine.DescribeAsync(cancellationToken);
+        if (snapshot.Contents?.FilesBytes > ScratchMounts.MaxCopyBytes)
+        {
+            reply.Unproven.Add("room for the files beside the database, which were only checked against checksums");
+            return null;
+        }
+
+        return await downloader.WriteOtherFilesAsync(snapshot, repository, directory, DiskUse.Staging, stop);
+    }
+
+    private async Task LoadAsync(
+        BackupCommand command, ScratchMounts mounts, IRepository repository, CancellationToken cancellationToken)
+    {
+        var parameters = ScratchParameters.Of(mounts.Original, command, mounts.Mounts);
+        if (command.IsTrial)
+        {
+            var memoryInfo = await File.ReadAllLinesAsync("/proc/meminfo", cancellationToken);
+            SpareResources.RequireMemory(memoryInfo, parameters.HostConfig!.Memory);
+        }
+
+        var inputs = mounts.Lacking.FindAll(mount => !mounts.IsDumped(mount) && (mount.Type == "bind" || !mount.RW));
         ResticException? download = null;
         try
         {
-            using var claim = await volumes.Disks.ClaimAsync(
-                root, DiskUse.Staging, snapshot.SizeBytes, cancellationToken);
-            await claim.WatchAsync(LoadAsync, cancellationToken);
+            await containers.RunAsync(mounts.Original, parameters, PassAsync, cancellationToken);
         }
-        catch (Exception e) when (e is DiskFullException || download is not null)
+        catch (Exception) when (download is not null)
         {
-            throw new BackupException((download ?? e).Message, isTransient: true);
+            throw new BackupException(download.Message, isTransient: true);
+        }
+        catch (BackupException e) when (inputs.Count > 0)
+        {
+            var paths = string.Join(", ", inputs.Select(mount => mount.Destination));
+            throw new BackupException($"{e.Message}; the scratch task lacks the bound {paths}", e.IsTransient);
         }
 
-        Task LoadAsync(CancellationToken stop) => containers.RunAsync(
-            command, (shell, isHealthy) => commands.LoadAsync(shell, isHealthy, command, ReadAsync, stop), stop);
+        async Task PassAsync(ContainerShell shell, ContainerInspector inspect)
+        {
+            if (!await commands.LoadAsync(shell, inspect, command, ReadAsync, cancellationToken))
+            {
+                throw new TaskException("it has loaded the dump, but then fails its health check; it has no network");
+            }
+        }
 
         async Task ReadAsync(Func<Stream, CancellationToken, Task> read, CancellationToken stop)
         {
             try
             {
-                await repository.DumpAsync(snapshot.Id, BackupNames.DumpFile, read, stop);
+                await repository.DumpAsync(command.Items[0].Snapshot.Id, BackupNames.DumpFile, read, stop);
             }
             catch (ResticException e)
             {

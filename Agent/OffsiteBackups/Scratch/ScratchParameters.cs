@@ -4,25 +4,29 @@ using BackupCommand = SwarmOrleans.Contracts.BackupCommand;
 namespace SwarmOrleans.Agent.OffsiteBackups.Scratch;
 
 /// <summary>
-/// The copy of a task's container that a dump is tried in. It has the task's image, process, secrets and configs, but
-/// empty volumes, no network, and nothing of the host.
+/// The copy of a task's container that a dump is tried in. It has the task's image, process, host names and
+/// restrictions, but no network and no privileges.
 /// </summary>
 internal static class ScratchParameters
 {
-    public static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(5);
-
     private const long DefaultMemoryBytes = 512 << 20;
     private const int HalfCpuShares = 512;
     private const int FirstOomVictim = 1000;
 
-    public static CreateContainerParameters Of(ContainerInspectResponse task, string taskId, long memoryBytes)
+    // A task that drops all capabilities adds some of these again.
+    private static readonly string[] DefaultCapabilities =
+        ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "NET_BIND_SERVICE", "SETGID", "SETPCAP", "SETUID"];
+
+    public static CreateContainerParameters Of(ContainerInspectResponse task, BackupCommand command, List<Mount> mounts)
     {
         var config = task.Config!;
         var host = task.HostConfig!;
         var own = host.Memory > 0 ? host.Memory : DefaultMemoryBytes;
-        var memory = memoryBytes > 0 ? memoryBytes : own;
+        var memory = command.MemoryBytes > 0 ? command.MemoryBytes : own;
+        var ownNames = command.HostNames.Prepend(config.Hostname).Select(name => $"{name}:127.0.0.1");
         return new CreateContainerParameters
         {
+            Name = $"swarmorleans-scratch-{command.TaskId}",
             Image = task.Image,
             Entrypoint = config.Entrypoint,
             Cmd = config.Cmd,
@@ -36,7 +40,10 @@ internal static class ScratchParameters
             HostConfig = new HostConfig
             {
                 NetworkMode = "none",
-                ExtraHosts = [$"{config.Hostname}:127.0.0.1"],
+                ExtraHosts = [.. host.ExtraHosts ?? [], .. ownNames],
+                ReadonlyRootfs = host.ReadonlyRootfs,
+                CapDrop = host.CapDrop,
+                CapAdd = [.. (host.CapAdd ?? []).Where(IsDefaultCapability)],
                 Memory = memory,
                 MemorySwap = memory,
                 CPUShares = HalfCpuShares,
@@ -48,27 +55,25 @@ internal static class ScratchParameters
                 Ulimits = host.Ulimits,
                 GroupAdd = host.GroupAdd,
                 Tmpfs = host.Tmpfs,
-                Mounts = [.. (task.Mounts ?? []).Select(mount => Replace(mount, taskId)).OfType<Mount>()],
-                LogConfig = new LogConfig { Type = "none" },
+                Mounts = mounts,
+                LogConfig = new LogConfig
+                {
+                    Type = "json-file",
+                    Config = new Dictionary<string, string> { ["max-size"] = "1m" },
+                },
             },
         };
     }
 
-    /// <summary>The paths at which the task has files that the copy lacks, and that a load may need.</summary>
-    public static IEnumerable<string> LackingIn(ContainerInspectResponse task, BackupCommand command)
+    /// <summary>A copy without mounts that starts no server, and ends by itself.</summary>
+    public static CreateContainerParameters OfIdle(ContainerInspectResponse task, BackupCommand command, TimeSpan life)
     {
-        return (task.Mounts ?? [])
-            .Where(mount => IsInput(mount) && Replace(mount, command.TaskId) is not { Type: "bind" })
-            .Select(mount => mount.Destination)
-            .Where(path => path is not ("/etc/localtime" or "/etc/timezone") && !IsReplacedByDump(path))
-            .Order(StringComparer.Ordinal);
-
-        bool IsInput(MountPoint mount) =>
-            (mount.Type == "bind" || !mount.RW) && mount.Source.TrimEnd('/') != command.Items[0].Volume;
-
-        // A preset removes what init scripts create.
-        bool IsReplacedByDump(string path) =>
-            command.ClosingLine.Length > 0 && path.StartsWith("/docker-entrypoint-initdb.d", StringComparison.Ordinal);
+        var parameters = Of(task, command, []);
+        parameters.Name = $"swarmorleans-check-{command.TaskId}";
+        parameters.Entrypoint = ["sleep"];
+        parameters.Cmd = [$"{(long)life.TotalSeconds}"];
+        parameters.Healthcheck = new HealthcheckConfig { Test = ["NONE"] };
+        return parameters;
     }
 
     private static HealthcheckConfig? HealthOf(HealthcheckConfig? own) => own is null ? null : new HealthcheckConfig
@@ -76,24 +81,8 @@ internal static class ScratchParameters
         Test = own.Test,
         Timeout = own.Timeout,
         Interval = TimeSpan.FromSeconds(1),
-        StartPeriod = StartLimit,
     };
 
-    private static Mount? Replace(MountPoint mount, string taskId)
-    {
-        // The agent writes secrets, configs and shipped files to a directory that is named after the task.
-        var isBind = mount.Type == "bind";
-        if (isBind && !mount.RW && mount.Source.Contains($"/{taskId}/", StringComparison.Ordinal))
-        {
-            return new Mount { Type = "bind", Source = mount.Source, Target = mount.Destination, ReadOnly = true };
-        }
-
-        var holdsData = mount.Type == "volume" || (isBind && mount.RW && Directory.Exists(mount.Source));
-        if (holdsData)
-        {
-            return new Mount { Type = "volume", Target = mount.Destination };
-        }
-
-        return mount.Type == "tmpfs" ? new Mount { Type = "tmpfs", Target = mount.Destination } : null;
-    }
+    private static bool IsDefaultCapability(string name) =>
+        DefaultCapabilities.Contains(name.ToUpperInvariant().Replace("CAP_", "", StringComparison.Ordinal));
 }

@@ -18,7 +18,7 @@ internal static class SpareResources
             return;
         }
 
-        var needed = snapshot.SizeBytes * (snapshot.Mode == BackupMode.Command ? DumpExpansion : 1);
+        var needed = VolumeDownloader.OwnBytesOf(snapshot) * (snapshot.Mode == BackupMode.Command ? DumpExpansion : 1);
         var reserve = DiskLimits.ReserveOf(DiskLimits.UseFor(DiskUse.Staging, needed, usage), usage.TotalBytes);
         Require("disk space", needed, disks.UnclaimedBytes(directory) - reserve);
     }

@@ -131,6 +131,19 @@ internal static class BackupListing
                 + $"is kept until {Text.Time(drop.KeptUntil)}";
         }
 
+        if (status.LastGood?.Snapshot?.Contents is { Omitted.Count: > 0 } contents)
+        {
+            yield return $"the dump lacks {string.Join(", ", contents.Omitted)} in the server's data directory";
+        }
+
+        if (status is { LoadError.Length: > 0, Fallback: { } fallback })
+        {
+            yield return fallback is { Error: "", LastGood: { } files }
+                ? $"until a dump loads, it also gets file backups; the last is {BackupNames.ShortId(files)} "
+                    + $"of {Text.Time(files.Time)}"
+                : $"its dumps do not load, and its file backup has failed: {fallback.Error}";
+        }
+
         if (status.LastGood?.Dump is { PipelineWarning.Length: > 0 } dump)
         {
             yield return dump.PipelineWarning;
@@ -152,6 +165,9 @@ internal static class BackupListing
         { HasShrunk: true, KeptUntil: { } until } => $"shrunk, kept until {Text.Time(until)}",
         { HasShrunk: true } => "shrunk",
         { KeptUntil: { } until } => $"kept until {Text.Time(until)}",
+        { IsFallback: true } => "fallback",
+        { Contents.Omitted.Count: > 0 } => "incomplete",
+        { Contents: { ServerVersion.Length: > 0 } dump } => $"{dump.Preset} {dump.ServerVersion}",
         _ => "",
     };
 
@@ -178,6 +194,7 @@ internal static class BackupListing
         { Status.LastGood.Drop: not null } => "shrunk",
         { Status.LastGood.Dump.PipelineWarning.Length: > 0 } => "unchecked pipeline",
         { Status.LastGood.Snapshot.NestedVolumes.Count: > 0 } => "incomplete",
+        { Status.LastGood.Snapshot.Contents.Omitted.Count: > 0 } => "incomplete",
         _ => "ok",
     };
 
@@ -236,6 +253,11 @@ internal static class BackupListing
         if (status.Trial is { SkipReason.Length: > 0 } trial)
         {
             yield return $"{title}: trial restore skipped at {Text.Time(trial.EndedAt)}: {trial.SkipReason}";
+        }
+
+        if (status.Trial is { Unproven.Count: > 0 } passed)
+        {
+            yield return $"{title}: its trial restore has not tested {string.Join("; ", passed.Unproven)}";
         }
 
         foreach (var warning in WarningsOf(status))

@@ -95,7 +95,8 @@ internal static class VerifyCommand
         var backup = $"backup {BackupNames.ShortId(good)} of {Text.Time(good.Time)} ({Text.Size(good.SizeBytes)})";
         return (good.Mode, loads) switch
         {
-            (BackupMode.Command, true) => $"verified {backup}, and loaded the dump into a scratch task",
+            (BackupMode.Command, true) => $"verified {backup}, and loaded the dump into a scratch task"
+                + string.Concat(good.Unproven.Select(gap => $"{Environment.NewLine}  not tested: {gap}")),
             (BackupMode.Command, false) => $"verified {backup}: only the dump's checksums; --load also loads it",
             (_, true) => $"verified {backup}; it is no dump, so nothing was loaded",
             _ => $"verified {backup}",

@@ -158,6 +158,7 @@ internal static class RestoreReport
             { Content: RestoreContent.Former } => $"its former content is in place {place}",
             { UndoesId.Length: > 0 } => $"swapped back {place}",
             { Source: Source.None } => $"starts without its data {place}",
+            { Source: Source.Remainder } => $"the database's directories are replaced {place}, and other files kept",
             { LoadsDump: true, Outcome: not Outcome.Succeeded } => $"may have only a part of {restored} {place}",
             _ => $"restored {restored} {place}",
         };

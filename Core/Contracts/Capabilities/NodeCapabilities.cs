@@ -216,8 +216,21 @@ public static class NodeCapabilities
     {
         IsUsedByService = spec => spec.Annotations?.Labels is { } labels
             && (labels.ContainsKey(BackupNames.TrialLabel)
-                || (labels.TryGetValue(BackupNames.ModeLabel, out var modes) && BackupNames.NamesPreset(modes))),
+                || (labels.TryGetValue(BackupNames.ModeLabel, out var modes)
+                    && BackupNames.NamesPreset(modes, BackupNames.Presets))),
     };
+
+    /// <summary>
+    /// Dumps record their versions and data directories. Managers and the agent back up and restore the files beside
+    /// those, and make file backups while dumps do not load.
+    /// </summary>
+    public static NodeCapability DumpContents { get; } =
+        new("dump-contents", "the preset mysql, and file backups beside dumps")
+        {
+            IsUsedByService = spec => spec.Annotations?.Labels is { } labels
+                && (labels.Keys.Any(key => key is BackupNames.FallbackLabel or BackupNames.SearchPathLabel)
+                    || BackupNames.NamesPreset(labels.GetValueOrDefault(BackupNames.ModeLabel, ""), "mysql")),
+        };
 
     /// <summary>Managers restore volumes in groups, and the agent sets aside what a restore replaces.</summary>
     public static NodeCapability Restores { get; } = new("reversible-restores", "restores that can be undone");
@@ -268,6 +281,7 @@ public static class NodeCapabilities
         Restores,
         BackupChecks,
         BackupPresets,
+        DumpContents,
         BindBackups,
         RouteOptions,
         RouteAuthentication,

@@ -53,15 +53,21 @@ public static class BackupNames
     /// <summary>The label that turns the trial restores of a service's backups on or off.</summary>
     public const string TrialLabel = ModeLabel + "-trial";
 
+    /// <summary>The label that turns off the file backups of a volume whose dumps do not load.</summary>
+    public const string FallbackLabel = ModeLabel + "-fallback";
+
+    /// <summary>The label with the search path for the load of a PostgreSQL dump.</summary>
+    public const string SearchPathLabel = ModeLabel + "-search-path";
+
     /// <summary>All labels.</summary>
     public static IReadOnlyList<string> Labels { get; } =
     [
         ModeLabel, ScheduleLabel, PauseLimitLabel, CommandLabel, RestoreCommandLabel,
-        StopLimitLabel, CommandTimeoutLabel, TrialLabel,
+        StopLimitLabel, CommandTimeoutLabel, TrialLabel, FallbackLabel, SearchPathLabel,
     ];
 
     /// <summary>The words of <see cref="ModeLabel"/> for the mode command with built-in commands.</summary>
-    public static IReadOnlyList<string> Presets { get; } = ["postgres", "mariadb"];
+    public static IReadOnlyList<string> Presets { get; } = ["postgres", "mariadb", "mysql"];
 
     /// <summary>The repository of a volume, or of the path of a bind mount.</summary>
     public static string RepositoryOf(string volume)
@@ -89,6 +95,6 @@ public static class BackupNames
         return snapshot.Id[..Math.Min(8, snapshot.Id.Length)];
     }
 
-    internal static bool NamesPreset(string modes) => modes.Split(',')
-        .Any(entry => Presets.Contains(entry.Split('=')[^1].Trim(), StringComparer.OrdinalIgnoreCase));
+    internal static bool NamesPreset(string modes, params IEnumerable<string> presets) => modes.Split(',')
+        .Any(entry => presets.Contains(entry.Split('=')[^1].Trim(), StringComparer.OrdinalIgnoreCase));
 }

@@ -62,6 +62,22 @@ public static class BackupCommands
             task => task.ServiceId == serviceId && task.Slot == claim.Slot && task.IsWanted() && task.IsServing());
     }
 
+    /// <summary>The task that a dump can be sent to. An agent that waits for the server needs no ready one.</summary>
+    internal static SwarmTask? LoadingTaskOf(StoreView view, VolumeClaim claim)
+    {
+        var service = view.FindByName<Service>(claim.Service);
+        var awaitsServer = BackupLabels.PresetOf(service?.ActiveSpec()) is not null
+            && NodeCapabilities.DumpContents.IsSupportedBy(view.Find<Node>(claim.NodeId));
+        if (!awaitsServer)
+        {
+            return ReadyTaskOf(view, claim);
+        }
+
+        return view.Tasks.OfNode(claim.NodeId)
+            .Where(task => task.ServiceId == service!.Id && task.Slot == claim.Slot && task.IsWanted())
+            .FirstOrDefault(task => task.HasLiveContainer() || task.Status?.State == TaskState.Starting);
+    }
+
     private static BackupCommand DumpOf(StoreView view, BackupUnit unit)
     {
         var slot = BackupUnits.OwnerOf(unit.Claims[0]);
@@ -81,6 +97,7 @@ public static class BackupCommands
                 $"node {view.NodeName(unit.NodeId)} does not support backup presets; upgrade its swarmd");
         }
 
+        dump.PausesWriters = DumpCoverage.OtherWritersOf(view, unit).Any(user => user.Mode >= BackupMode.Pause);
         return dump;
     }
 

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Control.OffsiteBackups;
 /// <summary>Reads and checks the labels by which a service chooses how its volumes are backed up. Pure.</summary>
 internal static class BackupLabels
 {
-    private const string Modes = "pause, live, stop, command, postgres, mariadb or off";
+    private const string Modes = "pause, live, stop, command, postgres, mariadb, mysql or off";
 
     /// <summary>The mode of one of the service's mounts. A label from before it was checked counts as none.</summary>
     public static BackupMode ModeOf(ServiceSpec spec, Mount mount)
@@ -45,7 +45,10 @@ internal static class BackupLabels
         : EntriesOf(spec).Select(entry => DumpPreset.Named(entry.Word)).FirstOrDefault(preset => preset is not null);
 
     /// <summary>Whether the service has turned trial restores on or off; null if it has done neither.</summary>
-    public static bool? TrialOf(ServiceSpec? spec) => ValueOf(spec, BackupNames.TrialLabel).ToUpperInvariant() switch
+    public static bool? TrialOf(ServiceSpec? spec) => SwitchOf(spec, BackupNames.TrialLabel);
+
+    /// <summary>Null unless the label is true or false.</summary>
+    public static bool? SwitchOf(ServiceSpec? spec, string label) => ValueOf(spec, label).ToUpperInvariant() switch
     {
         "TRUE" or "ON" => true,
         "FALSE" or "OFF" => false,
@@ -128,6 +131,7 @@ internal static class BackupLabels
         }
 
         ValidateCommands(spec);
+        DumpLabels.Validate(spec);
         BackupLimits.Validate(spec, [.. EntriesOf(spec).Select(entry => Parse(entry.Word))]);
     }
 

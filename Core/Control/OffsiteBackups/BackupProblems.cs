@@ -33,6 +33,7 @@ public static class BackupProblems
             var included = units.FindAll(unit => unit.Exclusion.Length == 0);
             symptoms.AddRange(RepositoryProblems.Of(view, target, included, now));
             symptoms.AddRange(included.Select(unit => CoverageProblems.OfMountPoints(view, unit)).OfType<Symptom>());
+            symptoms.AddRange(included.Select(unit => DumpCoverage.ProblemOf(view, unit)).OfType<Symptom>());
             symptoms.AddRange(included.Select(unit => LimitProblems.Of(view, unit)).OfType<Symptom>());
             return symptoms;
         }
@@ -100,7 +101,8 @@ public static class BackupProblems
                 $"{step}, then take and load another",
                 command,
                 $"backup verify --load {unit.Name}");
-            return Warning(ProblemKinds.BackupFailed, $"does not load: {status.LoadError}", load);
+            var fallback = FallbackBackups.Describe(view, unit, status);
+            return Warning(ProblemKinds.BackupFailed, $"does not load: {status.LoadError}; {fallback}", load);
         }
 
         if (now > BackupTimes.OverdueAt(unit, status, settings, now))

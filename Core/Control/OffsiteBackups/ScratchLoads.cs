@@ -46,6 +46,22 @@ public static class ScratchLoads
 
         command.Verb = BackupCommand.Types.Verb.Verify;
         command.MemoryBytes = request.MemoryBytes;
+        var names = task.Networks.SelectMany(network => network.Aliases).Append(unit.Claims[0].Service).Distinct();
+        command.HostNames.AddRange(names.Where(IsHostName).SelectMany(name => (string[])[name, $"tasks.{name}"]));
         return command;
     }
+
+    /// <summary>The dump without the directories that a restore cannot empty, so that no trial does.</summary>
+    public static BackupSnapshot AsRestored(StoreView view, BackupUnit unit, BackupSnapshot dump)
+    {
+        var tried = dump.Clone();
+        foreach (var other in SecondVolume.AllOf(view, unit.Claims[0], dump.Contents).Where(other => !other.CanSwap))
+        {
+            tried.Contents.Directories.Remove(other.Directory);
+        }
+
+        return tried;
+    }
+
+    private static bool IsHostName(string name) => Uri.CheckHostName(name) == UriHostNameType.Dns;
 }

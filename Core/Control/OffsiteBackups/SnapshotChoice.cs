@@ -28,6 +28,9 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
     /// <summary>The ID of the snapshot that the swarm knows to be the latest; empty if it knows none.</summary>
     public string LastGoodId { get; init; } = "";
 
+    /// <summary>The fallback file backups whose dump has since passed a trial.</summary>
+    public IReadOnlyList<string> NeedlessIds { get; init; } = [];
+
     /// <summary>The latest intact snapshot will do.</summary>
     public bool SkipsUnreadable { get; init; }
 
@@ -55,7 +58,7 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
             return ById(snapshots, wanted);
         }
 
-        var own = snapshots.Where(snapshot => !snapshot.IsForeign).ToList();
+        var own = snapshots.Where(MayBeLatest).ToList();
         if (own.Count == 0)
         {
             throw Refusal("only backups of another swarm", snapshots.Reverse());
@@ -78,10 +81,15 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
         return intact;
     }
 
+    /// <summary>The fallback of a database's second volume is restored only with that of its first.</summary>
+    public bool MayBeLatest(BackupSnapshot snapshot) =>
+        snapshot is { IsForeign: false } and not { IsFallback: true, Contents: null }
+        && !NeedlessIds.Contains(snapshot.Id);
+
     /// <summary>Why what was taken for <see cref="Latest"/> may not be what the user expects.</summary>
     public IEnumerable<string> DoubtsAbout(IReadOnlyList<BackupSnapshot> snapshots, BackupSnapshot latest)
     {
-        var own = snapshots.Where(snapshot => !snapshot.IsForeign).ToList();
+        var own = snapshots.Where(MayBeLatest).ToList();
         if (DamageAfter(own, latest) is { } damage)
         {
             yield return $"{damage}; the latest intact one is {Describe(latest)}";

@@ -52,6 +52,7 @@ public static class VolumeRestores
             return new SnapshotChoice(volume, owners, CopyIdentities.LineageOf(restore.Lost))
             {
                 IsStrict = true,
+                NeedlessIds = FallbackBackups.NeedlessIn(view),
                 IsChosen = restore.Bind is null && restore.Lost?.Lineage.Length > 0,
             };
         }
@@ -66,7 +67,11 @@ public static class VolumeRestores
         var last = owners
             .Select(owner => view.Find<BackupRecord>($"{BackupNames.RepositoryOf(volume)}/{owner}")?.LastGood?.Snapshot)
             .FirstOrDefault(snapshot => snapshot is not null);
-        var choice = new SnapshotChoice(volume, owners, last?.Lineage ?? "") { LastGoodId = last?.Id ?? "" };
+        var choice = new SnapshotChoice(volume, owners, last?.Lineage ?? "")
+        {
+            LastGoodId = last?.Id ?? "",
+            NeedlessIds = FallbackBackups.NeedlessIn(view),
+        };
         if (LocalMounts.IsBind(volume))
         {
             var wasRestored = view.All<VolumeRestore>().Any(row => row.Volume == volume
@@ -136,7 +141,7 @@ public static class VolumeRestores
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(restore);
         var claim = LoaderOf(view, restore);
-        if (claim?.NodeId != restore.TargetNodeId || BackupCommands.ReadyTaskOf(view, claim) is not { } task)
+        if (claim?.NodeId != restore.TargetNodeId || BackupCommands.LoadingTaskOf(view, claim) is not { } task)
         {
             return null;
         }

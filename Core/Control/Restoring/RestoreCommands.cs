@@ -23,7 +23,8 @@ public static class RestoreCommands
         return progress.Step switch
         {
             Step.Downloading when row.Bind is not null && !IsNextDownload(view, row) => null,
-            Step.Downloading when progress.Source == Source.Snapshot => Of(view, row, Verb.Download),
+            Step.Downloading when progress.Source is Source.Snapshot or Source.Remainder =>
+                Of(view, row, Verb.Download),
             Step.Downloading when progress.Source == Source.SetAside => Of(view, row, Verb.Reuse),
             Step.Installing => Of(view, row, Verb.Install),
             Step.Loading when row.IsLoadStarted || VolumeRestores.LoadOf(view, row) is not null =>
@@ -53,6 +54,7 @@ public static class RestoreCommands
             Labels = { mounts.FirstOrDefault(mount => mount.Source == row.Volume)?.VolumeOptions?.Labels ?? [] },
             Identity = row.Progress.Identity,
             LoadsDump = row.Progress.LoadsDump,
+            Layout = row.Progress.Layout,
             Backup = BackupCommandOf(view, row, verb),
             KeepsOnly = KeptBy(view, row),
             KeepsEmpty = verb == Verb.Finish && IsPartOfWayBack(view, row),
@@ -91,6 +93,7 @@ public static class RestoreCommands
     // A recovery has no server to keep running, and would repeat a refused download without end.
     private static BackupCommand? BackupCommandOf(StoreView view, VolumeRestore row, Verb verb) => verb switch
     {
+        Verb.Download when row.Progress.Source == Source.Remainder => null,
         Verb.Download when row.IsRecovery => new BackupCommand(),
         Verb.Download => new BackupCommand { ClosingLine = RestoreFacts.PresetOf(view, row)?.ClosingLine ?? "" },
         Verb.Load => VolumeRestores.LoadOf(view, row),

@@ -142,6 +142,11 @@ internal static class RestoreCopies
             return row.Snapshot.Lineage;
         }
 
+        if (row.Progress.Source == Source.Remainder)
+        {
+            return CopyIdentities.LineageOf(row.FormerCopyOn(row.TargetNodeId)?.Identity ?? installed);
+        }
+
         if (view.Find<VolumeRestore>(row.Progress.UndoesId)?.FormerCopyOn(row.TargetNodeId)?.Identity is not { } former)
         {
             return CopyIdentities.LineageOf(installed);

@@ -133,6 +133,9 @@ public static class RestoreRows
             plan.Warnings.Add(
                 $"the database in {row.Title()} gets the users and passwords of its backup; "
                 + "set again any password that has changed since, or clients and backups cannot log in");
+            plan.Warnings.Add(
+                $"the database in {row.Title()} gets the configuration of a new server; "
+                + "repeat any change that was made in its data directory, or stored there by an SQL statement");
             if (RestoreFacts.LoaderOf(view, row)?.Endpoint?.Ports.Count > 0)
             {
                 plan.Warnings.Add(

@@ -173,7 +173,10 @@ internal static class RestoreWaits
             && (slot.Task.Command?.Sequence ?? 0) >= (service.Command?.Sequence ?? 0);
         var hasNoNode = slot.Obstacle
             is SlotObstacle.NoSuitableNode or SlotObstacle.VolumeData or SlotObstacle.NodeDown;
-        return (isCurrent && (slot.IsFinal || slot.FailsQuickly() || slot.Obstacle == SlotObstacle.Unhealthy))
+
+        // Before a load, init scripts may take longer than the health check allows.
+        var isUnhealthy = slot.Obstacle == SlotObstacle.Unhealthy && draft.Step != RestoreProgress.Types.Step.Loading;
+        return (isCurrent && (slot.IsFinal || slot.FailsQuickly() || isUnhealthy))
             || slot.Failures.Count(task => task.Meta.Version.Index > since) >= MaxFailures
             || (hasNoNode && waited > PlacementTimeout);
     }

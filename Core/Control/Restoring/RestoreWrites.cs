@@ -36,7 +36,8 @@ public sealed class RestoreWrites(
             }
 
             // A dump is on the disk while it is loaded.
-            var needed = onNode.Sum(row => (row.Snapshot?.SizeBytes ?? 0) * (row.Progress.LoadsDump ? 2 : 1));
+            var needed = onNode.Sum(row => (row.Snapshot?.SizeBytes ?? 0) * (row.Progress.LoadsDump ? 2 : 1))
+                - onNode.Where(row => row.Progress.LoadsDump).Sum(row => row.Snapshot?.Contents?.FilesBytes ?? 0);
             if (needed > 0 && needed + DiskLimits.MoveReserve > node.FreeBytes)
             {
                 await MakeRoomAsync(onNode.Key, name, needed, cancellationToken);

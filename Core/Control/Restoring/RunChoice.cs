@@ -91,7 +91,7 @@ public static class RunChoice
             plan.Warnings.AddRange(volume.Choice.DoubtsAbout(eligible, latest));
             return eligible.FindAll(s => s.Id == latest.Id
                 || (s.Owner == latest.Owner && s.Lineage == latest.Lineage
-                    && s is { IsDamaged: false, IsForeign: false }));
+                    && !s.IsDamaged && volume.Choice.MayBeLatest(s)));
         }
 
         var lack = $"{row.Title()} has no backup{(request.Before is null ? "" : " from before that time")}";

@@ -90,6 +90,8 @@ public static class ManagerCapabilities
             && view.All<BackupTarget>().Any(t => t.Settings?.BindMounts == true)
             ? "the swarm"
         : capability == NodeCapabilities.Restores && RestoreFacts.AreInUse(view) ? "the swarm"
+        : capability == NodeCapabilities.DumpContents && OffsiteBackups.DumpCoverage.NeedsCapableManagers(view)
+            ? "the swarm"
         : capability == NodeCapabilities.BackupChecks && OffsiteBackups.BackupHealth.NeedsCapableManagers(view)
             ? "the swarm"
         : capability == NodeCapabilities.History && view.Cluster?.Spec?.LogRetention is not null ? "the swarm"

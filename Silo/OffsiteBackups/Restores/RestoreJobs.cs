@@ -94,7 +94,7 @@ internal sealed class RestoreJobs(
     private async Task<RestoreReply> SendAsync(
         VolumeRestore row, RestoreCommand command, CancellationToken cancellationToken)
     {
-        if (command.Verb == Verb.Download)
+        if (command is { Verb: Verb.Download, Backup: not null })
         {
             var target = BackupWrites.TargetIn(store.Current);
             var item = new BackupItem { Volume = row.Progress.BackupOf, Snapshot = row.Snapshot };

@@ -14,6 +14,7 @@ internal sealed class RestorePlanner(
     TargetRepositories repositories,
     VolumeOperations operations,
     RestoreWrites writes,
+    DumpPlanner dumps,
     IIdSource ids,
     TimeProvider time)
 {
@@ -63,6 +64,7 @@ internal sealed class RestorePlanner(
                     $"there is nothing to restore: {string.Join("; ", part.Plan.Warnings)}");
             }
 
+            await dumps.CompleteAsync(rows, part.Plan, cancellationToken);
             RestoreRows.Group(store.Current, rows, part.Plan, time.GetUtcNow());
 
             // The parts on one node need their room at the same time.
@@ -117,8 +119,8 @@ internal sealed class RestorePlanner(
             plan.Warnings.AddRange(choice.DoubtsAbout(snapshots, snapshot));
         }
 
-        Complete(store.Current, row, snapshot, plan);
-        return (await writes.BeginAsync([row], cancellationToken))[0];
+        var rows = await CompleteAsync(row, snapshot, plan, cancellationToken);
+        return (await writes.BeginAsync(rows, cancellationToken))[0];
     }
 
     /// <summary>The write that begins a restore for which a recovery has chosen the node.</summary>
@@ -141,8 +143,13 @@ internal sealed class RestorePlanner(
             : new VolumeRestore(waiting) { Stage = Stage.Downloading };
         var plan = new RestorePlan();
         row.HasNoBackup = false;
-        Complete(view, row, choice.From(eligible, SnapshotChoice.Latest), plan);
-        var transaction = new StoreTransaction().Update(row);
+        var rows = await CompleteAsync(row, choice.From(eligible, SnapshotChoice.Latest), plan, cancellationToken);
+        var transaction = VolumeRestores.Begin(view, rows[1..]).Update(row);
+        foreach (var ofEarlierAttempt in RestoreFacts.GroupOf(view, waiting).Where(other => other.Id != row.Id))
+        {
+            transaction.Remove(ofEarlierAttempt);
+        }
+
         var notes = choice.DoubtsAbout(eligible, row.Snapshot)
             .Concat(plan.Warnings)
             .Except(recovery?.Notes ?? [])
@@ -166,17 +173,27 @@ internal sealed class RestorePlanner(
         }
     }
 
-    private void Complete(StoreView view, VolumeRestore row, BackupSnapshot snapshot, RestorePlan plan)
+    private async Task<List<VolumeRestore>> CompleteAsync(
+        VolumeRestore row, BackupSnapshot snapshot, RestorePlan plan, CancellationToken cancellationToken)
     {
+        var view = store.Current;
+        List<VolumeRestore> rows = [row];
+        if (snapshot.Contents?.FilesBytes > 0)
+        {
+            RestoreRows.RequireReversible(view, row.TargetNodeId);
+        }
+
         if (row.Progress is null)
         {
             row.Snapshot = snapshot;
             VolumeRestores.RequireLoader(view, row);
-            return;
+            return rows;
         }
 
         RestoreRows.SetSnapshot(view, row, snapshot, plan);
-        RestoreRows.Group(view, [row], plan, time.GetUtcNow());
+        await dumps.CompleteAsync(rows, plan, cancellationToken);
+        RestoreRows.Group(store.Current, rows, plan, time.GetUtcNow());
+        return rows;
     }
 
     private async Task<VolumeRestore> RowOfVolumeAsync(

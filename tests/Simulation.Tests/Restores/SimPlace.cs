@@ -73,6 +73,8 @@ internal sealed class SimPlace(SimWorld world, string nodeId, RestoreCommand com
         return WorkAsync();
     }
 
+    public Task RemoveLoadedAsync(CancellationToken cancellationToken) => ClearAsync(cancellationToken);
+
     public Task RemoveIfEmptyAsync(CancellationToken cancellationToken)
     {
         if (_content.GetValueOrDefault(_volume) == 0)

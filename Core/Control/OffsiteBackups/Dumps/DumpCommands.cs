@@ -29,8 +29,34 @@ public static class DumpCommands
     }
 
     /// <summary>The task's part of a BACKUP; null if its spec has no backup command.</summary>
-    internal static BackupCommand? DumpOf(StoreView view, SwarmTask task) =>
-        CommandOf(SpecOf(view, task), task, "dump", BackupNames.CommandLabel);
+    internal static BackupCommand? DumpOf(StoreView view, SwarmTask task)
+    {
+        var spec = SpecOf(view, task);
+        var command = CommandOf(spec, task, "dump", BackupNames.CommandLabel);
+        command?.DescribeCommand = BackupLabels.PresetOf(spec)?.CommandFor("describe", spec) ?? "";
+        return command;
+    }
+
+    /// <summary>A CHECK of the task's image; null if its spec has no preset.</summary>
+    internal static BackupCommand? CheckOf(StoreView view, SwarmTask task, DumpContents? dump)
+    {
+        var spec = SpecOf(view, task);
+        if (BackupLabels.PresetOf(spec) is not { } preset)
+        {
+            return null;
+        }
+
+        return new BackupCommand
+        {
+            Verb = BackupCommand.Types.Verb.Check,
+            TaskId = task.Id,
+            Command = preset.CommandFor("check", spec, dump),
+            DumpedMounts = { DumpedMountsOf(spec) },
+        };
+    }
+
+    /// <summary>The part of its volume that a mount has, without spare slashes; empty for all of it.</summary>
+    internal static string SubpathOf(Mount mount) => LocalMounts.Normalize($"/{mount.VolumeOptions?.Subpath}")[1..];
 
     /// <summary>A LOAD without its target and item; null if the task's spec has no restore command.</summary>
     internal static BackupCommand? LoadOf(StoreView view, SwarmTask task, BackupSnapshot? dump)
@@ -42,7 +68,7 @@ public static class DumpCommands
         }
 
         command.Verb = BackupCommand.Types.Verb.Load;
-        command.ReadyCommand = BackupLabels.PresetOf(spec)?.CommandFor("ready", spec) ?? "";
+        command.ReadyCommand = BackupLabels.PresetOf(spec)?.CommandFor("ready", spec, dump?.Contents) ?? "";
         command.Listeners = dump?.Listeners ?? "";
         return command;
     }
@@ -60,8 +86,18 @@ public static class DumpCommands
             Command = preset?.CommandFor(action, spec) ?? BackupLabels.ValueOf(spec, label),
             ClosingLine = preset?.ClosingLine ?? "",
             HasPipeline = Pipelines.AreIn(spec),
+            DumpedMounts = { DumpedMountsOf(spec) },
         };
         return command.Command.Length == 0 ? null : command;
+    }
+
+    private static Dictionary<string, string> DumpedMountsOf(ServiceSpec spec)
+    {
+        var mounts = BackupLabels.MountsOf(spec).ToList();
+        var dumped = mounts.FindAll(mount => BackupLabels.ModeOf(spec, mount) == BackupMode.Command);
+        return mounts.Where(mount => dumped.Exists(other => other.Source == mount.Source))
+            .DistinctBy(mount => LocalMounts.Normalize(mount.Target))
+            .ToDictionary(mount => LocalMounts.Normalize(mount.Target), SubpathOf);
     }
 
     // A command was authorized together with the access of its own spec, and a task of another spec may have more.

@@ -6,19 +6,22 @@ namespace SwarmOrleans.Control.OffsiteBackups;
 /// <summary>The built-in backup and restore commands for the official image of a database (BAK-40). Pure.</summary>
 internal sealed partial class DumpPreset(string name, string closingLine, string directoryOption, Regex usualMount)
 {
-    private readonly string _script = ReadScript("common") + ReadScript(name);
+    private readonly string _script =
+        ReadScript("common") + (name == "postgres" ? "" : ReadScript("mysql-common")) + ReadScript(name);
 
     public static DumpPreset Postgres { get; } =
         new("postgres", "-- PostgreSQL database cluster dump complete", "PGDATA=", PostgresMount());
 
     public static DumpPreset MariaDb { get; } = new("mariadb", "-- Dump completed", "--datadir=", MariaDbMount());
 
+    public static DumpPreset MySql { get; } = new("mysql", "-- Dump completed", "--datadir=", MariaDbMount());
+
     public string Name { get; } = name;
 
     public string ClosingLine => closingLine;
 
     public static DumpPreset? Named(string word) =>
-        Array.Find([Postgres, MariaDb], preset => preset.Name.Equals(word, StringComparison.OrdinalIgnoreCase));
+        Array.Find([Postgres, MariaDb, MySql], known => known.Name.Equals(word, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>The mount with the server's data directory; null if the spec does not tell.</summary>
     public Mount? DataMountOf(ServiceSpec spec)
@@ -37,18 +40,24 @@ internal sealed partial class DumpPreset(string name, string closingLine, string
         }
     }
 
-    /// <summary>The shell command for "ready", "dump" or "load".</summary>
-    public string CommandFor(string action, ServiceSpec spec)
+    /// <summary>The shell command for an action of common.sh. Those of a load know their dump.</summary>
+    public string CommandFor(string action, ServiceSpec spec, DumpContents? dump = null)
     {
         var mounts = BackupLabels.MountsOf(spec).OrderBy(mount => mount.Target.Length).Select(ArgumentOf);
-        return $"set -- {action} {string.Join(' ', mounts)}\n{_script}";
+        return $"set -- {action} {string.Join(' ', mounts)}\n"
+            + $"dump_version={Quote(dump?.ServerVersion ?? "")}\n"
+            + $"dump_extensions={Quote(string.Join(' ', dump?.Extensions ?? []))}\n"
+            + $"search_path={Quote(DumpLabels.SearchPathOf(spec) ?? "")}\n"
+            + _script;
 
         string ArgumentOf(Mount mount)
         {
             var sign = BackupLabels.ModeOf(spec, mount) == BackupMode.Command ? '+' : '-';
-            return $"'{sign}{mount.Target.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+            return Quote($"{sign}{LocalMounts.Normalize(mount.Target)}");
         }
     }
+
+    private static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     private static string ReadScript(string file)
     {

@@ -34,10 +34,11 @@ internal static class DumpWarnings
 
         var variables = (spec.Task?.Container?.Env ?? []).Select(entry => entry.Split('=', 2));
         var unknown = variables.FirstOrDefault(pair => pair is [_, not ""] && UnknownPasswords.Contains(pair[0]));
-        if (preset == DumpPreset.MariaDb && unknown is not null)
+        if (preset != DumpPreset.Postgres && unknown is not null)
         {
-            yield return $"label {BackupNames.ModeLabel}: mariadb logs in as root, which fails with {unknown[0]}; "
-                + "use MARIADB_ROOT_PASSWORD or MARIADB_ROOT_PASSWORD_FILE";
+            var password = $"{preset.Name.ToUpperInvariant()}_ROOT_PASSWORD";
+            yield return $"label {BackupNames.ModeLabel}: {preset.Name} logs in as root, "
+                + $"which fails with {unknown[0]}; use {password} or {password}_FILE";
         }
     }
 

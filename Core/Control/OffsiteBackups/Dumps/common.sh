@@ -1,6 +1,11 @@
 # shellcheck shell=sh
-# Precedes each preset's script, which runs in the task with "sh -e". The arguments are ready, dump or load, and then
-# the task's mounts, outermost first: +PATH for the one that the dump stands for, and -PATH for any other.
+# Precedes each preset's script, which runs in the task with "sh -e". The arguments are the action, and then the
+# task's mounts, outermost first: +PATH for the one that the dump stands for, and -PATH for any other.
+#   describe  prints the versions and the data directories, as lines with tabs
+#   dump      prints the dump
+#   check     needs no server, and exits with 3 if the image cannot load a dump of dump_version and dump_extensions
+#   ready     checks too, and waits for the server
+#   load      reads the dump
 action=$1
 shift
 export LC_ALL=C
@@ -8,6 +13,22 @@ export LC_ALL=C
 fail() {
   printf '%s\n' "$*" >&2
   exit 1
+}
+
+refuse() {
+  printf '%s\n' "$*" >&2
+  exit 3
+}
+
+# The first two numbers of a version as one, which can be compared.
+rank_of() {
+  numbers=${1%%[!0-9.]*}
+  major=${numbers%%.*}
+  minor=${numbers#"$major"}
+  minor=${minor#.}
+  minor=${minor%%.*}
+  minor=${minor#0}
+  echo $((${major:-0} * 1000 + ${minor:-0}))
 }
 
 require_programs() {
@@ -39,7 +60,7 @@ is_main_process() {
 
 await_server() {
   case $action in
-    dump) limit=120 ;;
+    describe | dump) limit=120 ;;
     *) limit=900 ;;
   esac
   waited=0
@@ -52,14 +73,25 @@ await_server() {
 
 resolve() { readlink -f "$1" 2> /dev/null || printf '%s' "${1%/}"; }
 
-# A restore sets aside only the mount that the dump stands for. A load would overwrite the data in any other for good.
-require_dumped_mount() {
+# locate PATH MOUNT...: sets holder to the mount that has the path, and below to the rest of the path.
+locate() {
   data=$(resolve "$1")
   shift
   holder=
   for mount; do
-    case $data/ in "$(resolve "${mount#?}")"/*) holder=$mount ;; esac
+    root=$(resolve "${mount#?}")
+    case $data/ in "$root"/*) holder=$mount below=${data#"$root"} ;; esac
   done
+}
+
+print_directory() {
+  locate "$@"
+  [ -z "$holder" ] || printf 'directory\t%s\t%s\n' "${holder#?}" "${below#/}"
+}
+
+# A restore of the dumped mount would not set aside a data directory in another, which a load overwrites for good.
+require_dumped_mount() {
+  locate "$@"
   case $holder in
     -*) fail "the server has its data in the mount at ${holder#?}; name that path in the label swarmorleans.backup" ;;
   esac

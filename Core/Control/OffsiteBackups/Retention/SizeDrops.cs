@@ -21,7 +21,7 @@ public static class SizeDrops
     {
         var kept = new List<SizeDrop>();
         var own = snapshots.Where(s => s is { IsForeign: false, IsDamaged: false, Mode: not BackupMode.Unspecified });
-        foreach (var slot in own.GroupBy(snapshot => snapshot.Owner))
+        foreach (var slot in own.Where(snapshot => !snapshot.IsFallback).GroupBy(snapshot => snapshot.Owner))
         {
             var drops = DropsOf(slot).Where(drop => drop.KeptUntil.ToDateTimeOffset() > now).ToList();
             var largest = drops.OrderByDescending(drop => drop.Before.SizeBytes).Take(MaxLargest);
@@ -71,8 +71,14 @@ public static class SizeDrops
     }
 
     // A dump is much smaller than the files that it stands for.
-    private static bool HasShrunk(BackupSnapshot before, BackupSnapshot after) =>
-        2 * after.SizeBytes < before.SizeBytes && (IsDump(before) == IsDump(after) || after.SizeBytes == 0);
+    private static bool HasShrunk(BackupSnapshot before, BackupSnapshot after)
+    {
+        // Many files beside a dump must not hide that it has shrunk.
+        var isSmaller = 2 * after.SizeBytes < before.SizeBytes || 2 * OwnBytesOf(after) < OwnBytesOf(before);
+        return isSmaller && (IsDump(before) == IsDump(after) || after.SizeBytes == 0);
+
+        static long OwnBytesOf(BackupSnapshot snapshot) => snapshot.SizeBytes - (snapshot.Contents?.FilesBytes ?? 0);
+    }
 
     private static bool IsDump(BackupSnapshot snapshot) => snapshot.Mode == BackupMode.Command;
 }

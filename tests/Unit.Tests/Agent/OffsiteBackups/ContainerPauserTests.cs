@@ -91,7 +91,7 @@ public sealed class ContainerPauserTests : IAsyncDisposable
     public async Task Cancellation_Unpauses()
     {
         using var closed = new CancellationTokenSource();
-        var run = _pauser.RunAsync(["data"], Limit, stop => Task.Delay(Timeout.Infinite, stop), closed.Token);
+        var run = _pauser.RunAsync(new(["data"]), Limit, stop => Task.Delay(Timeout.Infinite, stop), closed.Token);
         await closed.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run);
@@ -140,5 +140,5 @@ public sealed class ContainerPauserTests : IAsyncDisposable
     }
 
     private Task<TimeSpan> RunAsync(Func<CancellationToken, Task> copy) =>
-        _pauser.RunAsync(["data"], Limit, copy, Stop);
+        _pauser.RunAsync(new(["data"]), Limit, copy, Stop);
 }

@@ -1,3 +1,4 @@
+using Docker.DotNet.Models;
 using System.Collections.Concurrent;
 using SwarmOrleans.Agent;
 using SwarmOrleans.Agent.Exec;
@@ -29,7 +30,7 @@ internal sealed class FakeContainers : IBackupContainers, IWatchdogLauncher, IWa
         _writers.Values.Where(w => w.IsPaused).Select(w => w.Id).Order(StringComparer.Ordinal);
 
     public void Set(string id, bool isPaused = false, bool isStarting = false) =>
-        _writers[id] = new VolumeWriter(id, id, isPaused, isStarting);
+        _writers[id] = new VolumeWriter(id, id, isPaused, isStarting, TaskId: id);
 
     public Task<IReadOnlyList<VolumeWriter>> WritersAsync(
         IReadOnlyList<string> volumes, CancellationToken cancellationToken) =>
@@ -60,7 +61,8 @@ internal sealed class FakeContainers : IBackupContainers, IWatchdogLauncher, IWa
         return Task.CompletedTask;
     }
 
-    public Task<bool> HasHealthCheckAsync(string taskId, CancellationToken cancellationToken) => Task.FromResult(false);
+    public Task<ContainerInspectResponse?> InspectTaskAsync(string taskId, CancellationToken cancellationToken) =>
+        Task.FromResult<ContainerInspectResponse?>(new ContainerInspectResponse());
 
     public Task<IExecChannel> ExecAsync(string taskId, ExecSpec spec, CancellationToken cancellationToken) =>
         Task.FromResult(Exec(spec));

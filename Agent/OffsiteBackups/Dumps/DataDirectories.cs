@@ -1,0 +1,110 @@
+using SwarmOrleans.Agent.OffsiteBackups.Mirroring;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Agent.OffsiteBackups;
+
+/// <summary>The directories of database servers in a volume. Paths are relative; an empty one is the volume.</summary>
+internal static class DataDirectories
+{
+    private const int MaxDepth = 4;
+    private const int MaxVisited = 20_000;
+
+    private static readonly EnumerationOptions NoLinks = new() { AttributesToSkip = FileAttributes.ReparsePoint };
+
+    /// <summary>Recognizes them by their files, for a dump that does not name them.</summary>
+    public static List<string> Find(string root)
+    {
+        var found = new List<string>();
+        List<string> paths = Directory.Exists(root) ? [""] : [];
+        for (var i = 0; i < paths.Count; i++)
+        {
+            var path = paths[i];
+            if (IsOfServer(Path.Join(root, path)))
+            {
+                found.Add(path);
+            }
+            else if (path.Split('/').Length < MaxDepth)
+            {
+                var names = SubdirectoriesOf(Path.Join(root, path), MaxVisited - paths.Count);
+                paths.AddRange(names.Select(name => Path.Join(path, name)));
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>What a dump replaces in the present content. If nothing tells, that is all of it. Pure.</summary>
+    /// <param name="found">Those that the content has.</param>
+    /// <param name="known">Where the server has had its data, or will have it.</param>
+    public static List<string> Choose(List<string> found, IList<string> known)
+    {
+        var own = found.Exists(known.Contains) ? found.FindAll(known.Contains) : found;
+
+        // The server has moved into a subdirectory since, so other files may be beside it now.
+        var current = known.Where(path => !own.Exists(inner => inner != path && IsWithin(inner, path)));
+        List<string> chosen = [.. own.Union(current)];
+        return chosen.Count == 0 ? [""] : chosen;
+    }
+
+    /// <summary>Removes those of a layout from a content. It follows no symbolic link.</summary>
+    public static void Remove(string root, DumpLayout layout)
+    {
+        using var directory = Entry.OpenRoot(root);
+        foreach (var path in layout.Directories)
+        {
+            var names = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
+            if (names.Any(name => name is "." or ".." || name.Contains('\0')))
+            {
+                throw new BackupException($"the data directory \"{path}\" must be a path within the volume");
+            }
+
+            Remove(directory, names, layout.MountedPaths.Contains(path));
+        }
+    }
+
+    private static bool IsWithin(string path, string outer) =>
+        outer.Length == 0 || path.StartsWith($"{outer}/", StringComparison.Ordinal);
+
+    private static bool IsOfServer(string directory)
+    {
+        return (Has("PG_VERSION") && Has("global")) || Has("ibdata1") || Has("WiredTiger");
+
+        bool Has(string name) => Path.Exists(Path.Join(directory, name));
+    }
+
+    private static List<string> SubdirectoriesOf(string directory, int limit)
+    {
+        try
+        {
+            return [.. new DirectoryInfo(directory).EnumerateDirectories("*", NoLinks).Take(limit).Select(d => d.Name)];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    private static void Remove(Entry directory, string[] names, bool isMounted)
+    {
+        if (names.Length == 0)
+        {
+            foreach (var name in directory.Names().ToList())
+            {
+                directory.Remove(name);
+            }
+
+            return;
+        }
+
+        var first = Entry.NameOf(names[0]);
+        using var child = directory.Find(first);
+        if (names.Length == 1 && !isMounted)
+        {
+            directory.Remove(first);
+        }
+        else if (child is { Status.Kind: FileKind.Directory })
+        {
+            Remove(child, names[1..], isMounted);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+# shellcheck shell=sh disable=SC2154 # The variables come from common.sh and DumpPreset.
+# What MariaDB and MySQL share. Their own scripts follow, and define as_root and run_client.
+query() { run_client --execute "$1"; }
+
+# The version of the server's program.
+version_of() {
+  banner=$("$1" --no-defaults --version) || return
+  banner=${banner#* Ver }
+  printf '%s' "${banner%%[!0-9.]*}"
+}
+
+# is_ready_by ADMIN FLAG...: the server that initializes a volume has no network. A ping needs no password, so a wrong
+# one does not cause a wait.
+is_ready_by() {
+  if is_main_process mariadbd || is_main_process mysqld; then
+    as_root "$1" ping
+  else
+    [ "$(query 'select @@skip_networking')" = 0 ] || "$@" --protocol=tcp --host=127.0.0.1 ping
+  fi
+}
+
+# connect VARIABLE MOUNT...
+connect() {
+  await_server
+  directory=$(query 'select @@datadir') || fail "root cannot log in with $1 or its _FILE form;" \
+    "with a random or hashed password, use the mode command with your own commands"
+  shift
+  require_dumped_mount "$directory" "$@"
+}
+
+# describe PRESET MOUNT...
+describe() {
+  version=$(query 'select @@version')
+  printf 'server\t%s\t%s\n' "$1" "${version%%[!0-9.]*}"
+  shift
+  print_directory "$directory" "$@"
+  for setting in innodb_data_home_dir innodb_log_group_home_dir innodb_undo_directory; do
+    other=$(query "select @@$setting")
+    case $other in /*) print_own_files "$other" "$@" ;; esac
+  done
+  for entry in "${directory%/}"/*/; do
+    entry=${entry%/}
+    case " $* " in *" -$entry "*) continue ;; esac
+    ! has_other_files "$entry" || printf 'omitted\t%s\n' "${entry##*/}"
+  done
+}
+
+# Such a directory may have other files too.
+print_own_files() {
+  parent=$1
+  shift
+  for file in "$parent"/ibdata* "$parent"/ib_* "$parent"/ibtmp* "$parent"/undo*[0-9] "$parent"/\#i*; do
+    [ ! -e "$file" ] || print_directory "$file" "$@"
+  done
+}
+
+# Each database is a directory with the files of its tables.
+has_other_files() {
+  case ${1##*/} in \#* | lost+found) return 1 ;; esac
+  for file in "$1"/*; do
+    case $file in
+      *.opt | *.frm | *.ibd | *.isl | *.sdi | *.par | *.cfg | *.[A-Z][A-Z][A-Z]) ;;
+      *) [ ! -e "$file" ] || return 0 ;;
+    esac
+  done
+  return 1
+}
+
+# Removes what the image and its init scripts have created.
+empty_server() {
+  drops=$(query "select concat('drop database \`', replace(schema_name, '\`', '\`\`'), '\`;')
+    from information_schema.schemata where schema_name not like '#mysql50#%'
+    and schema_name not in ('mysql', 'sys', 'information_schema', 'performance_schema')")
+  query "set foreign_key_checks = 0; $drops"
+}
+
+load() {
+  # Other clients would write between the dump's rows. This holds back all but administrators, and is not stored.
+  read_only=$(query 'select @@global.read_only; set global read_only = 1')
+  empty_server
+  # A blob has twice its size in the dump. A session keeps the limit that it has begun with.
+  packet_limit=$(query 'select @@global.max_allowed_packet; set global max_allowed_packet = 1073741824')
+  # The shell may lack pipefail.
+  result=$(frame_dump | run_client --binary-mode --comments --max-allowed-packet=1G)
+  [ "$result" = loaded ] || fail "the client has not reached the end of the dump"
+}
+
+frame_dump() {
+  printf '%s\n' "set global max_allowed_packet = $packet_limit;"
+  adapt_dump && printf '%s\n' "commit; set global read_only = $read_only; flush engine logs; select 'loaded';"
+}
+
+# Takes the dump's first lines off the input, and sets source_version to the version that they name.
+# shellcheck disable=SC2034 # The presets read it.
+read_header() {
+  header=
+  source_version=
+  for _ in 1 2 3 4 5 6 7 8; do
+    IFS= read -r line
+    header=$(printf '%s\n' "$header" "$line")
+    case $line in '-- Server version'*) source_version=${line##*[[:space:]]} && break ;; esac
+  done
+}
