@@ -73,7 +73,7 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
         foreach (var unit in BackupUnits.Of(store.Current).Where(unit => unit.Repository.Length > 0))
         {
             var snapshots = await ListAsync(target, unit.Repository, cancellationToken);
-            var own = snapshots.Where(snapshot => snapshot.Owner == unit.Owner).ToList();
+            var own = snapshots.Where(snapshot => snapshot.Owner == unit.Owner && !snapshot.IsFallback).ToList();
             if (own.Count <= target.Settings.KeepLast)
             {
                 continue;

@@ -1,37 +1,25 @@
+using System.Text.RegularExpressions;
 using SwarmOrleans.Agent.OffsiteBackups.Mirroring;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.OffsiteBackups;
 
 /// <summary>The directories of database servers in a volume. Paths are relative; an empty one is the volume.</summary>
-internal static class DataDirectories
+internal static partial class DataDirectories
 {
     private const int MaxDepth = 4;
     private const int MaxVisited = 20_000;
 
+    private static readonly string[] LogFiles =
+        ["archive_status", "ib_logfile0", "#innodb_redo", "undo001", "undo_001"];
+
     private static readonly EnumerationOptions NoLinks = new() { AttributesToSkip = FileAttributes.ReparsePoint };
 
     /// <summary>Recognizes them by their files, for a dump that does not name them.</summary>
-    public static List<string> Find(string root)
-    {
-        var found = new List<string>();
-        List<string> paths = Directory.Exists(root) ? [""] : [];
-        for (var i = 0; i < paths.Count; i++)
-        {
-            var path = paths[i];
-            if (IsOfServer(Path.Join(root, path)))
-            {
-                found.Add(path);
-            }
-            else if (path.Split('/').Length < MaxDepth)
-            {
-                var names = SubdirectoriesOf(Path.Join(root, path), MaxVisited - paths.Count);
-                paths.AddRange(names.Select(name => Path.Join(path, name)));
-            }
-        }
+    public static List<string> Find(string root) => Search(root, IsOfServer);
 
-        return found;
-    }
+    /// <summary>Recognizes the logs and tablespaces outside those.</summary>
+    public static List<string> FindAuxiliary(string root) => Search(root, IsAuxiliary);
 
     /// <summary>What a dump replaces in the present content. If nothing tells, that is all of it. Pure.</summary>
     /// <param name="found">Those that the content has.</param>
@@ -61,6 +49,34 @@ internal static class DataDirectories
             Remove(directory, names, layout.MountedPaths.Contains(path));
         }
     }
+
+    private static List<string> Search(string root, Func<string, bool> matches)
+    {
+        var found = new List<string>();
+        List<string> paths = Directory.Exists(root) ? [""] : [];
+        for (var i = 0; i < paths.Count; i++)
+        {
+            var path = paths[i];
+            var directory = Path.Join(root, path);
+            if (matches(directory))
+            {
+                found.Add(path);
+            }
+            else if (path.Split('/').Length < MaxDepth && !IsOfServer(directory))
+            {
+                var names = SubdirectoriesOf(directory, MaxVisited - paths.Count);
+                paths.AddRange(names.Select(name => Path.Join(path, name)));
+            }
+        }
+
+        return found;
+    }
+
+    private static bool IsAuxiliary(string directory) => !IsOfServer(directory)
+        && (Tablespace().IsMatch(directory) || LogFiles.Any(name => Path.Exists(Path.Join(directory, name))));
+
+    [GeneratedRegex("/PG_[0-9.]+_[0-9]{9}$")]
+    private static partial Regex Tablespace();
 
     private static bool IsWithin(string path, string outer) =>
         outer.Length == 0 || path.StartsWith($"{outer}/", StringComparison.Ordinal);

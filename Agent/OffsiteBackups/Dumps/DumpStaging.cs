@@ -12,11 +12,15 @@ namespace SwarmOrleans.Agent.OffsiteBackups;
 internal sealed class DumpStaging(DiskBudget disks, DiskUse use)
 {
     /// <summary>The layout of the present content of a dumped volume.</summary>
-    public static DumpLayout LayoutOf(string present, DumpLayout known) => new()
+    public static DumpLayout LayoutOf(string present, DumpLayout known)
     {
-        Directories = { DataDirectories.Choose(DataDirectories.Find(present), known.Directories) },
-        MountedPaths = { known.MountedPaths },
-    };
+        var found = DataDirectories.Find(present);
+        var own = DataDirectories.Choose(found, known.Directories);
+
+        // Beside a second server, nothing tells whose a log or a tablespace is.
+        var auxiliary = found.TrueForAll(own.Contains) ? DataDirectories.FindAuxiliary(present) : [];
+        return new DumpLayout { Directories = { own.Union(auxiliary) }, MountedPaths = { known.MountedPaths } };
+    }
 
     /// <summary>Takes the data directories out of downloaded files, and returns the layout for the journal.</summary>
     public static DumpLayout Trim(string staged, DumpLayout layout)

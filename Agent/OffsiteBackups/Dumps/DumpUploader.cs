@@ -65,7 +65,8 @@ internal sealed class DumpUploader(VolumeAccess volumes, PausedCopy pausedCopy, 
             return null;
         }
 
-        return new DumpContents { Directories = { new DataDirectory { Path = only } } };
+        var paths = DataDirectories.FindAuxiliary(source.Directory).Prepend(only);
+        return new DumpContents { Directories = { paths.Select(path => new DataDirectory { Path = path }) } };
     }
 
     // Null if the pause has failed, which must not cost the dump.

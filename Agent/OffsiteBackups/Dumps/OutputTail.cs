@@ -9,6 +9,8 @@ internal sealed class OutputTail
 
     private byte[] _tail = [];
 
+    public string LastLine => ToString().TrimStart(':', ' ');
+
     private string[] Lines => Encoding.UTF8.GetString(_tail).TrimEnd().Split('\n');
 
     public ValueTask WriteAsync(ReadOnlyMemory<byte> data, CancellationToken cancellationToken)

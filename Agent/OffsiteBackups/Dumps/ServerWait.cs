@@ -8,6 +8,9 @@ namespace SwarmOrleans.Agent.OffsiteBackups;
 /// </summary>
 internal sealed class ServerWait(ContainerShell shell, TimeProvider time)
 {
+    /// <summary>What a preset exits with if the image cannot load the dump.</summary>
+    public const int RefusedStatus = 3;
+
     private const int KilledStatus = 137;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -27,6 +30,11 @@ internal sealed class ServerWait(ContainerShell shell, TimeProvider time)
         if (command.ReadyCommand.Length > 0)
         {
             var result = await shell.RunAsync(command.ReadyCommand, cancellationToken);
+            if (result.Status == RefusedStatus)
+            {
+                throw new BackupException(result.Errors.LastLine);
+            }
+
             if (result.Status == KilledStatus)
             {
                 throw new TaskException("the database has exited before the load; see its logs", isTemporary: true);

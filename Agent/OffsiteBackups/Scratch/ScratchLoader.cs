@@ -14,9 +14,6 @@ internal sealed class ScratchLoader(
     // No volume has a slash in its name.
     private const string StagingKey = "scratch/";
 
-    // What a preset's check exits with if the image cannot load the dump.
-    private const int RefusedStatus = 3;
-
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromMinutes(1);
 
     private readonly KeyedGate _turns = new();
@@ -36,7 +33,7 @@ internal sealed class ScratchLoader(
             var result = await shell.RunAsync(command.Command, cancellationToken);
             if (result.Status != 0)
             {
-                throw new BackupException($"{result.Errors}".TrimStart(':', ' '), result.Status != RefusedStatus);
+                throw new BackupException(result.Errors.LastLine, result.Status != ServerWait.RefusedStatus);
             }
 
             reply.Directories.AddRange(DumpDescriptions.Parse(result.Output, command.DumpedMounts).Directories);
@@ -51,7 +48,7 @@ internal sealed class ScratchLoader(
             await _turns.RunAsync(
                 "", () => volumes.StageAsync(StagingKey, WatchAsync, cancellationToken), cancellationToken);
         }
-        catch (Exception e) when (e is DiskFullException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or DiskFullException or UnauthorizedAccessException)
         {
             throw new BackupException(e.Message, isTransient: true);
         }

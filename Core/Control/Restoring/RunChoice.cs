@@ -89,6 +89,9 @@ public static class RunChoice
         {
             var latest = volume.Choice.From(eligible, SnapshotChoice.Latest);
             plan.Warnings.AddRange(volume.Choice.DoubtsAbout(eligible, latest));
+
+            // No common run is worth a dump that does not load.
+            eligible.RemoveAll(snapshot => latest.IsFallback && snapshot.Mode == BackupMode.Command);
             return eligible.FindAll(s => s.Id == latest.Id
                 || (s.Owner == latest.Owner && s.Lineage == latest.Lineage
                     && !s.IsDamaged && volume.Choice.MayBeLatest(s)));
