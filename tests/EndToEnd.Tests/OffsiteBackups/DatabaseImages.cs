@@ -27,15 +27,16 @@ internal static class DatabaseImages
         setting POSTGRES_USER postgres
         setting POSTGRES_DB "$POSTGRES_USER"
         if [ "$(id -u)" = 0 ]; then
-          mkdir -p "$PGDATA" /run/postgresql
-          chown -R postgres "$PGDATA" /run/postgresql
+          mkdir -p "$PGDATA" /run/postgresql $POSTGRES_INITDB_WALDIR
+          chown -R postgres "$PGDATA" /run/postgresql $POSTGRES_INITDB_WALDIR
           exec su -p postgres -c 'exec "$0" "$@"' -- "$0" "$@"
         fi
         if [ ! -s "$PGDATA/PG_VERSION" ]; then
           printf '%s\n' "${POSTGRES_PASSWORD:?}" > /tmp/password
-          initdb --no-sync -E UTF8 -U "$POSTGRES_USER" --pwfile /tmp/password $POSTGRES_INITDB_ARGS
+          initdb --no-sync -E UTF8 -U "$POSTGRES_USER" --pwfile /tmp/password $POSTGRES_INITDB_ARGS \
+            ${POSTGRES_INITDB_WALDIR:+--waldir $POSTGRES_INITDB_WALDIR}
           echo "listen_addresses = '*'" >> "$PGDATA/postgresql.conf"
-          echo 'host all all all scram-sha-256' >> "$PGDATA/pg_hba.conf"
+          echo "host all all all $("$@" -C password_encryption)" >> "$PGDATA/pg_hba.conf"
           "$@" -h '' -p 5432 &
           until pg_isready; do sleep 0.1; done
           sql() { PGPASSWORD=$POSTGRES_PASSWORD psql -v ON_ERROR_STOP=1 -U "$POSTGRES_USER" "$@"; }

@@ -43,14 +43,14 @@ public sealed class DumpCommandTests : BackupLabTest
     }
 
     [Fact]
-    public async Task Trial_WithoutABoundFile_IsSkipped_AndThePresetRestoresUnderAConnectedClient()
+    public async Task Trial_HasABoundFile_AndThePresetRestoresUnderAConnectedClient()
     {
         await StartAsync(new LabOptions { Hosts = 1, Images = [Image] }, "restic");
         await Node.WriteAsync("/var/lib/password", "secret");
         await BackUpAsync("swarmorleans.backup: postgres", bindsPassword: true);
 
-        Assert.Empty((await UntilTriedAsync("shop_db")).LoadError);
-        Assert.Matches("trial restore skipped .*lacks the bound /password", await CtlAsync("backup ls"));
+        var tried = (await UntilTriedAsync("shop_db")).RestoredAt;
+        Assert.NotNull(tried);
 
         await CtlAsync(
             "service create --name client --image postgres --pull-policy never --network shop_default "
@@ -58,7 +58,7 @@ public sealed class DumpCommandTests : BackupLabTest
             + """--args 'while sleep 0.1; do psql -h shop_db -U postgres -c "select pg_sleep(999)"; done'""");
         await AssertRestoresAsync("latest");
         await Wait.UntilAsync(
-            "the restore is noted", async () => (await BackupOfAsync("shop_db")).Status.RestoredAt is not null);
+            "the restore is noted", async () => (await BackupOfAsync("shop_db")).Status.RestoredAt > tried);
     }
 
     [Fact]
@@ -100,7 +100,7 @@ public sealed class DumpCommandTests : BackupLabTest
         await Node.Swarmd.StartAsync();
         await Wait.UntilAsync(
             "the new agent has registered",
-            async () => (await Swarm.NodesAsync()).Single().Description.Capabilities.Contains("backup-presets"));
+            async () => (await Swarm.NodesAsync()).Single().Description.Capabilities.Contains("dump-contents"));
 
         await AssertRestoresAsync(piped);
         await DeployAsync(Project("swarmorleans.backup: postgres"));

@@ -59,7 +59,7 @@ public sealed class DumpExampleTests : BackupLabTest
     }
 
     [Fact]
-    public async Task ScratchTask_HasNothingOfTheHost_AndASilentCommandIsEnded()
+    public async Task ScratchTask_WritesToNothingOfTheHost_AndASilentCommandIsEnded()
     {
         await StartAsync(new LabOptions { Hosts = 1 }, "restic");
         await Node.WriteAsync("/var/lib/shared/file", "host");
@@ -86,9 +86,13 @@ public sealed class DumpExampleTests : BackupLabTest
         var verify = CtlAsync("backup verify --load --memory 64M shop_db");
         await Node.UntilPrintsAsync($"docker exec {Scratch} cat /loaded", "Ada");
 
-        const string Format = "{{.HostConfig.NetworkMode}} {{.HostConfig.Memory}}{{range .Mounts}} {{.Type}}{{end}}";
-        Assert.Equal("none 67108864 volume volume\n", await RunAsync(Node, $"docker inspect -f '{Format}' {Scratch}"));
-        Assert.Empty(await RunAsync(Node, $"docker exec {Scratch} find /data /writable -type f"));
+        const string Format = "{{.HostConfig.NetworkMode}} {{.HostConfig.Memory}} {{.HostConfig.OomScoreAdj}}";
+        Assert.Equal("none 67108864 1000\n", await RunAsync(Node, $"docker inspect -f '{Format}' {Scratch}"));
+        Assert.Empty(await RunAsync(Node, $"docker exec {Scratch} find /data -type f"));
+        await RunAsync(Node, $"docker exec {Scratch} rm /writable/file");
+        Assert.Equal("host", await RunAsync(Node, "cat /var/lib/shared/file"));
+        await RunAsync(Node, "mkfifo /var/lib/shared/pipe");
+        Assert.Equal("file\n", await RunAsync(Node, $"docker exec {Scratch} ls /readable"));
         await TryAsync(Node, $"docker exec {Scratch} touch /seen");
         await verify;
         Assert.Equal("shop_db\n", await RunAsync(Node, "docker volume ls -q"));

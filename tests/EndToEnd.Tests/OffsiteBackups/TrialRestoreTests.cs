@@ -14,17 +14,20 @@ public sealed class TrialRestoreTests : BackupLabTest
             services:
               db:
                 image: postgres
-                environment: {POSTGRES_USER: shop, POSTGRES_PASSWORD: secret}
+                environment: {POSTGRES_USER: shop, POSTGRES_PASSWORD: secret, PGDATA: /var/lib/postgresql/data/pg}
                 volumes: ["db:/var/lib/postgresql/data"]
                 deploy:
                   labels: {swarmorleans.backup: postgres}
             volumes:
               db:
             """);
+        await Hosts[0].InsideAsync("shop_db", "echo photo > /var/lib/postgresql/data/upload");
         Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
 
         await EnableAsync();
-        await UntilTriedAsync("shop_db");
+        var contents = (await UntilTriedAsync("shop_db")).LastGood.Snapshot.Contents;
+        Assert.StartsWith("15.", contents.ServerVersion);
+        Assert.Equal("photo\n".Length, contents.FilesBytes);
 
         Assert.Matches(@"shop_db +h0 +postgres .*\dZ +ok", await CtlAsync("backup ls"));
         Assert.Equal("shop_db\n", await Hosts[0].ShellAsync("docker volume ls -q"));

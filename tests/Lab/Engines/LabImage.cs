@@ -95,6 +95,9 @@ public sealed record LabImage(string Name)
     /// <summary>Files and directories that are copied to the same path, with the libraries that they need.</summary>
     public IReadOnlyList<string> Files { get; init; } = [];
 
+    /// <summary>A directory whose content the image starts from, such as one of tests/unpack-root.sh.</summary>
+    public string? Root { get; init; }
+
     /// <summary>Shell scripts by path.</summary>
     public IReadOnlyDictionary<string, string> Scripts { get; init; } = new Dictionary<string, string>();
 

@@ -23,6 +23,11 @@ internal static class RootFileSystem
     public static async Task<string> ArchiveAsync(LabImage image, string root)
     {
         var programs = image.Programs.Select(Locate).ToList();
+        if (image.Root is not null)
+        {
+            await Tools.RunAsync("cp", "-a", $"{image.Root}/.", root);
+        }
+
         await Tools.RunAsync("bash", ["-ec", Assemble, "bash", root, .. programs, .. image.Files]);
         foreach (var program in programs)
         {

@@ -178,6 +178,29 @@ public sealed class RestoreAgentTests : INodeStreams, IAsyncLifetime
         Assert.Equal(("", "new"), (In(Content), In(aside)));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task FilesBesideADataDirectory_StayAsTheyAreAtTheStop_AlsoAfterAnInterruptedLoad(bool isBind)
+    {
+        var data = Directory.CreateDirectory(Path.Combine(Content, "pg")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(data, "rows"), "", Stop);
+        _command.Layout = new DumpLayout { Directories = { "pg" } };
+        _command.Volume = isBind ? Content : "data";
+        _command.Bind = isBind ? new BindSource { IsBoundHere = true } : null;
+        await RunAsync(Verb.Download, 1);
+        File.Move(Path.Combine(Content, "old"), Path.Combine(Content, "late"));
+
+        await RunAsync(Verb.Install, 2);
+        Assert.False(Path.Exists(data));
+        Directory.CreateDirectory(data);
+        await RunAsync(Verb.Install, 3);
+
+        var aside = (await RunAsync(Verb.Finish, 4)).AsidePath;
+        Assert.False(Path.Exists(data));
+        Assert.Equal(("late", "rows"), (In(Content), In(Path.Combine(aside, "pg"))));
+    }
+
     private static string In(string directory) =>
         string.Join(' ', Directory.GetFiles(directory).Select(Path.GetFileName));
 

@@ -35,6 +35,17 @@ public sealed class ContainerPauserTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task ServerOfADump_KeepsRunning()
+    {
+        _containers.Set("web");
+
+        await _pauser.RunAsync(new(["data"], ServerTaskId: "db"), Limit, _ => Task.CompletedTask, Stop);
+
+        Assert.Contains("pause web", _containers.Calls);
+        Assert.DoesNotContain("pause db", _containers.Calls);
+    }
+
+    [Fact]
     public async Task Copy_RunsDuringAPauseThatIsJournaledWatchedAndHidden()
     {
         var sinceBefore = _paused.Watch();

@@ -45,6 +45,11 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
 
     public bool DumpsLoad { get; set; } = true;
 
+    public bool PausesFail { get; set; }
+
+    /// <summary>What the agent finds out about a dump.</summary>
+    public DumpContents? Contents { get; set; }
+
     public long SizeBytes { get; set; } = 200 << 20;
 
     /// <summary>What a scratch task does before it loads its dump.</summary>
@@ -96,10 +101,16 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
             await BeforeLoad(cancellationToken);
         }
 
+        if (PausesFail && command.Mode == BackupMode.Pause)
+        {
+            throw new NodeStreamException("no staging space");
+        }
+
         var item = Assert.Single(command.Items);
         var repository = At($"{command.Access.Url}/{BackupNames.RepositoryOf(item.Volume)}");
         if (command.Verb == BackupCommand.Types.Verb.Backup)
         {
+            item.Snapshot.Contents ??= Contents;
             repository.Add(new BackupSnapshot(item.Snapshot) { SizeBytes = SizeBytes }, Content);
         }
         else if (!repository.CanRestore(item.Snapshot.Id) || (command.Command.Length > 0 && !DumpsLoad))

@@ -28,6 +28,8 @@ internal sealed class FakeRepository : IRepository
 
     public bool IsLocked { get; set; }
 
+    public List<BackupSnapshot> Snapshots => _snapshots.ConvertAll(entry => entry.Snapshot);
+
     public int Count => _snapshots.Count;
 
     public Upload Add(BackupSnapshot snapshot, string blob)
@@ -98,9 +100,11 @@ internal sealed class FakeRepository : IRepository
 
     /// <summary>Knows only keep-last.</summary>
     public Task<IReadOnlyList<string>> FindExpiredAsync(
-        BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<string>>(
-            [.. _snapshots.SkipLast((int)settings.KeepLast).Select(entry => entry.Snapshot.Id)]);
+        BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken)
+    {
+        var own = Snapshots.Where(snapshot => snapshot.IsFallback == newest.IsFallback);
+        return Task.FromResult<IReadOnlyList<string>>([.. own.SkipLast((int)settings.KeepLast).Select(s => s.Id)]);
+    }
 
     public Task<Upload> UploadAsync(
         string directory,

@@ -16,6 +16,7 @@ public sealed class DumpLabelTests
     [InlineData("postgres", "/shop/data", "/var/lib/postgresql/data/", "A=b")]
     [InlineData("postgres", "data", "/pg", "PGDATA=/pg/16")]
     [InlineData("mariadb", "data", "/var/lib/mysql", "A=b")]
+    [InlineData("mysql", "data", "/var/lib/mysql", "A=b")]
     [InlineData("data=mariadb", "data", "/elsewhere", "A=b")]
     public async Task Preset_DumpsTheMountWithTheData_AndNoOther(string label, string source, string path, string env)
     {
@@ -44,6 +45,21 @@ public sealed class DumpLabelTests
         Assert.Contains("upgrade its swarmd", Assert.Throws<UseCaseException>(Plan).Message);
 
         BackupCommand Plan() => BackupCommands.For(_world.View, [Dumped()], new BackupSettings(), _world.Now);
+    }
+
+    [Theory]
+    [InlineData("postgres", BackupNames.SearchPathLabel, "public'); drop", "must be names of schemas")]
+    [InlineData("mysql", BackupNames.SearchPathLabel, "public", "needs swarmorleans.backup=postgres")]
+    [InlineData("postgres", BackupNames.FallbackLabel, "maybe", "must be true or false")]
+    public void InvalidLabel_IsRefused(string preset, string label, string value, string rule)
+    {
+        var spec = BoundProject.Spec("db", "data", preset);
+        spec.Annotations.Labels[label] = value;
+
+        var error = Assert.Throws<UseCaseException>(() => BackupLabels.Validate(spec));
+
+        Assert.StartsWith($"label {label}: {rule}", error.Message);
+        Assert.Contains(NodeCapabilities.DumpContents, NodeCapabilities.AddedBy(null, spec));
     }
 
     [Theory]
