@@ -1,3 +1,4 @@
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Lab.Engines;
 using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.Harness;
@@ -72,7 +73,11 @@ public sealed class TrialTableTests : BackupLabTest
         await Wait.UntilAsync(
             "the application reads its rows",
             async () => await Record.ExceptionAsync(() => AsAppAsync("select count(*) from orders")) is null);
+        await UntilServingAsync();
     }
+
+    private Task UntilServingAsync() => Wait.UntilAsync(
+        "the server is healthy", async () => (await Swarm.RunningAsync("shop_db")).Any(task => task.IsServing()));
 
     private async Task LoseRowsAsync()
     {
@@ -80,7 +85,7 @@ public sealed class TrialTableTests : BackupLabTest
         {
             await RunAsync(Node, $"cd shop; swarmctl compose stop; find {DataOf("shop_db")} -mindepth 1 -delete");
             await UpAsync(_case.LaterImage, _case.LaterKeys ?? _case.Keys);
-            await Swarm.UntilRunningAsync("shop_db");
+            await UntilServingAsync();
         }
         else if (_case.LoadError is null)
         {
