@@ -77,7 +77,9 @@ internal static class InheritedVolumes
         var to = (await client.Volumes.CreateAsync(parameters, cancellationToken)).Mountpoint;
         if (!VolumeFiles.HasData(to))
         {
-            VolumeFiles.Install(from, to);
+            // The engine does not sync a new volume's directory.
+            DurableFile.FlushDirectory(Path.GetDirectoryName(Path.GetDirectoryName(to))!);
+            VolumeFiles.Exchange(from, to);
         }
     }
 }

@@ -41,8 +41,11 @@ public sealed partial class LocalVolumeAgent : IDisposable
     internal OffsiteBackups.VolumeAccess CreateAccess() => new(_engine, _staging, _disks, _time) { Asides = _asides };
 
     /// <summary>The handler of <see cref="VolumeStreams.Protocol"/>.</summary>
-    public Task ServeAsync(NodeStream stream, CancellationToken cancellationToken) =>
-        new VolumeServer(_engine, _staging, _disks, _time).ServeAsync(stream, cancellationToken);
+    public Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
+    {
+        var volumes = CreateAccess();
+        return volumes.Server.ServeAsync(stream, new InstallAdapter(volumes), cancellationToken);
+    }
 
     /// <summary>Reports for the duration of one session.</summary>
     public async Task ReportAsync(CallInvoker manager, CancellationToken cancellationToken)

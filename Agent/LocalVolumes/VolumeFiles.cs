@@ -53,15 +53,6 @@ internal static partial class VolumeFiles
     public static Task SyncAsync(SafeFileHandle directory) =>
         Task.Factory.StartNew(() => Check(SyncFs(directory), "sync the copy"), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    /// <summary>Replaces a directory atomically and durably. Its old content, if any, ends up at <paramref name="staged"/>.</summary>
-    public static void Install(string staged, string directory)
-    {
-        Check(RenameAt2(AtFdCwd, staged, AtFdCwd, directory, HasData(directory) ? RenameExchange : 0), $"replace {directory}");
-        Directory.CreateDirectory(staged);
-        var parent = Path.GetDirectoryName(directory)!;
-        Array.ForEach([parent, Path.GetDirectoryName(parent)!, Path.GetDirectoryName(staged)!], DurableFile.FlushDirectory);
-    }
-
     /// <summary>Exchanges two files or directories atomically and durably. One of them may be missing.</summary>
     public static void Exchange(string first, string second)
     {

@@ -1,4 +1,5 @@
 using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Agent.Restoring;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Disks;
 using Verb = SwarmOrleans.Contracts.VolumeCommand.Types.Verb;
@@ -10,7 +11,7 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, D
 {
     private static readonly TimeSpan SyncInterval = TimeSpan.FromMilliseconds(500);
 
-    public async Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
+    public async Task ServeAsync(NodeStream stream, InstallAdapter adapter, CancellationToken cancellationToken)
     {
         var command = await stream.ReceiveAsync<VolumeCommand>(cancellationToken);
         switch (command.Verb, command.Volumes.Where(LocalMounts.IsVolumeName).ToList())
@@ -22,7 +23,8 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, D
                 await ExportAsync(name, command.Force, stream, cancellationToken);
                 break;
             case (Verb.Import, [var name]):
-                await staging.RunAsync(name, (directory, stop) => ImportAsync(name, command, directory, stream, stop), cancellationToken);
+                await staging.RunAsync(
+                    name, (staged, stop) => ImportAsync(name, command, staged, stream, adapter, stop), cancellationToken);
                 break;
             case (Verb.Remove, [var name]):
                 await engine.RemoveAsync(name, cancellationToken);
@@ -83,7 +85,13 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, D
         await stream.SendAsync(summary, cancellationToken);
     }
 
-    private async Task ImportAsync(string name, VolumeCommand command, string staged, NodeStream stream, CancellationToken cancellationToken)
+    private async Task ImportAsync(
+        string name,
+        VolumeCommand command,
+        string staged,
+        NodeStream stream,
+        InstallAdapter adapter,
+        CancellationToken cancellationToken)
     {
         var summary = await ExtractAsync(staged, command.NeededBytes, stream, cancellationToken);
 
@@ -92,27 +100,8 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, D
         await stream.SendAsync(summary, cancellationToken);
 
         var identity = await stream.ReceiveAsync<CopyIdentity>(cancellationToken);
-        await InstallAsync(name, staged, command.Force, command.Labels, identity, cancellationToken);
+        await adapter.SwapInAsync(name, staged, command.Force, command.Labels, identity, cancellationToken);
         await stream.SendAsync(new Empty(), cancellationToken);
-    }
-
-    /// <summary>Makes a staged directory the content of an unused volume, which is created if necessary.</summary>
-    public async Task InstallAsync(
-        string name,
-        string staged,
-        bool force,
-        IDictionary<string, string> labels,
-        CopyIdentity identity,
-        CancellationToken cancellationToken)
-    {
-        var target = (await FindReplaceableAsync(name, force, cancellationToken))?.Mountpoint
-            ?? await engine.CreateAsync(name, labels, cancellationToken);
-        await RequireUnusedAsync(name, cancellationToken);
-        VolumeFiles.Install(staged, target);
-        if (identity.Id.Length > 0)
-        {
-            IdentityFiles.Change(Path.GetDirectoryName(target)!, _ => identity);
-        }
     }
 
     private async Task SupersedeAsync(string name, CopyIdentity mark, CancellationToken cancellationToken)

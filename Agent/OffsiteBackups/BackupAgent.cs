@@ -189,7 +189,8 @@ public sealed class BackupAgent : IAsyncDisposable
             var staged = await _downloader.DownloadAsync(item, RepositoryOf(command), command.Force, directory, stop);
             downloaded.SetResult();
             var identity = await approved.Task.WaitAsync(stop);
-            await _volumes.Server.InstallAsync(item.Volume, staged, command.Force, command.Labels, identity, stop);
+            var adapter = new InstallAdapter(_volumes);
+            await adapter.SwapInAsync(item.Volume, staged, command.Force, command.Labels, identity, stop);
             await stream.SendAsync(new Empty(), stop);
         }
     }

@@ -23,7 +23,9 @@ internal sealed class RestoreAgent(
             RequireValid(command);
             if (command.Verb == Verb.Import)
             {
-                await volumes.StageAsync(command.AsideName, ImportAsync, cancellationToken);
+                // A move's next attempt cancels the last one, and so gets its disk space.
+                var key = command.IsMove ? command.Volume : command.AsideName;
+                await volumes.StageAsync(key, ImportAsync, cancellationToken);
             }
             else
             {
@@ -44,14 +46,15 @@ internal sealed class RestoreAgent(
         // Until the manager has stored the restore, only a staging volume is sure to be cleaned up.
         async Task ImportAsync(string staged, CancellationToken stop)
         {
-            var present = command.Bind is null ? await volumes.Engine.FindAsync(command.Volume, stop) : null;
+            var isFromUser = command is { Bind: null, IsMove: false };
+            var present = isFromUser ? await volumes.Engine.FindAsync(command.Volume, stop) : null;
             if (present is not null)
             {
                 // An archive of "*" has no entry for the directory, which the task must still be able to write to.
                 DirectoryOwnership.Apply(staged, DirectoryOwnership.Of(present.Mountpoint));
             }
 
-            var summary = await volumes.Server.ExtractAsync(staged, 0, stream, stop);
+            var summary = await volumes.Server.ExtractAsync(staged, command.NeededBytes, stream, stop);
             if (present is not null)
             {
                 DumpArchives.RequireNoDump(staged, present.Mountpoint);

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Store;
@@ -8,7 +9,12 @@ namespace SwarmOrleans.Silo.LocalVolumes;
 
 /// <summary>Runs the operations on local volumes concurrently, and deletes old operations and the copies of removed nodes.</summary>
 public sealed class LocalVolumeLoop(
-    ISwarmStore store, IVolumeAgents agents, IIdSource ids, TimeProvider time, DecisionJournal? journal = null)
+    ISwarmStore store,
+    IVolumeAgents agents,
+    IRestoreAgents swaps,
+    IIdSource ids,
+    TimeProvider time,
+    DecisionJournal? journal = null)
     : ILeaderLoop
 {
     private const int RetainedOperations = 100;
@@ -32,7 +38,10 @@ public sealed class LocalVolumeLoop(
         async Task HandleAsync(StoreView view, IEnumerable<IStoreObject> orphans, CancellationToken stop)
         {
             _changed.Set();
-            var expired = view.All<VolumeOperation>().Where(o => o.Phase == VolumeOperation.Types.Phase.Done).OrderByDescending(o => o.Meta.Version.Index).Skip(RetainedOperations);
+            var expired = view.All<VolumeOperation>()
+                .Where(o => o is { Phase: VolumeOperation.Types.Phase.Done, Swap: null })
+                .OrderByDescending(o => o.Meta.Version.Index)
+                .Skip(RetainedOperations);
             await store.CommitAllAsync([.. orphans.Concat(expired).Select(row => new StoreTransaction().UnderTerm(term).Remove(row))], stop);
         }
     }
@@ -40,7 +49,8 @@ public sealed class LocalVolumeLoop(
     // An unexpected error restarts the loop, which resumes every operation.
     private async Task OperateAsync(long term, CancellationToken cancellationToken)
     {
-        var runner = new OperationRunner(store, agents, time, term, journal);
+        var mover = new VolumeMover(store, agents, swaps, time, term);
+        var runner = new OperationRunner(store, mover, time, term, journal);
         await using var running = new RunningJobs<string>(_changed);
         while (true)
         {
@@ -49,12 +59,25 @@ public sealed class LocalVolumeLoop(
             await _changed.WaitAsync(cancellationToken);
         }
 
+        // A cancelled move is done before its attempt has noticed.
+        bool HasEndedAttempts(VolumeOperation move) => move.Phase == VolumeOperation.Types.Phase.Starting
+            || (move.Phase == VolumeOperation.Types.Phase.Done && !running.Jobs.Contains(move.Id));
+
         void StartNew()
         {
             var own = store.Current.LocalVolumes.ActiveOperations.Where(operation => operation.RestoreId.Length == 0);
             foreach (var id in own.Select(operation => operation.Id).Except(running.Jobs))
             {
-                running.Start(id, stop => runner.RunAsync(id, stop));
+                running.Start(id, stop => runner.RunAsync(id, _changed.Set, stop));
+            }
+
+            foreach (var id in MoveSwaps.Open(store.Current).Where(HasEndedAttempts).Select(move => move.Id))
+            {
+                var job = $"{id}/clean-up";
+                if (!running.Jobs.Contains(job))
+                {
+                    running.Start(job, stop => mover.CleanUpAsync(id, stop));
+                }
             }
         }
     }

@@ -26,6 +26,11 @@ internal static class LocalVolumeServices
         services.AddSingleton<VolumeAdmissions>();
         services.AddRpc<LocalVolumeService>(LargestReport);
         services.AddLeaderLoop((store, s) => new LocalVolumeLoop(
-            store, s.Get<IVolumeAgents>(), s.Ids(), s.Time(), s.GetService<DecisionJournal>()));
+            store,
+            s.Get<IVolumeAgents>(),
+            s.Get<IRestoreAgents>(),
+            s.Ids(),
+            s.Time(),
+            s.GetService<DecisionJournal>()));
     }
 }

@@ -22,6 +22,8 @@ internal sealed class OperationHandle(ISwarmStore store, TimeProvider time, stri
     /// <summary>The work reports no progress, and notices a stall itself.</summary>
     public bool MayStall { get; set; }
 
+    public long RemainingBytes => Math.Max(0, Current.TotalBytes - Interlocked.Read(ref _copied));
+
     public void AddProgress(int bytes) => Interlocked.Add(ref _copied, bytes);
 
     /// <summary>Waits until the users have stopped, then runs <paramref name="copy"/>. Progress is stored meanwhile, which renews the lease.</summary>

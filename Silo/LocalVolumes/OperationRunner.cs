@@ -8,12 +8,13 @@ using Type = SwarmOrleans.Contracts.VolumeOperation.Types.Type;
 namespace SwarmOrleans.Silo.LocalVolumes;
 
 /// <summary>Takes stored operations to their end on the leader, from whatever phase they are in.</summary>
-internal sealed class OperationRunner(ISwarmStore store, IVolumeAgents agents, TimeProvider time, long term, DecisionJournal? journal)
+internal sealed class OperationRunner(
+    ISwarmStore store, VolumeMover mover, TimeProvider time, long term, DecisionJournal? journal)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryWindow = TimeSpan.FromMinutes(1);
 
-    public async Task RunAsync(string id, CancellationToken cancellationToken)
+    public async Task RunAsync(string id, Action onAttemptsEnded, CancellationToken cancellationToken)
     {
         var seen = (Version: 0ul, At: 0L);
         while (store.Current is var view && view.Find<VolumeOperation>(id) is { Phase: not Phase.Done } operation)
@@ -22,6 +23,7 @@ internal sealed class OperationRunner(ISwarmStore store, IVolumeAgents agents, T
             if (operation is { Phase: Phase.Copying, Type: Type.Move or Type.Claim })
             {
                 await SwitchAsync(new OperationHandle(store, time, id, term), cancellationToken);
+                onAttemptsEnded();
                 continue;
             }
 
@@ -46,7 +48,11 @@ internal sealed class OperationRunner(ISwarmStore store, IVolumeAgents agents, T
         {
             try
             {
-                await (operation.Type == Type.Move ? handle.CopyAsync(stop => MoveAsync(handle, operation, stop), cancellationToken) : Task.CompletedTask);
+                if (operation.Type == Type.Move)
+                {
+                    await handle.CopyAsync(stop => mover.AttemptAsync(handle, stop), cancellationToken);
+                }
+
                 await handle.CompleteAsync(cancellationToken);
             }
             catch (NodeStreamException e) when (e.IsTransient && time.GetElapsedTime(firstFailure ??= time.GetTimestamp()) < RetryWindow)
@@ -58,36 +64,6 @@ internal sealed class OperationRunner(ISwarmStore store, IVolumeAgents agents, T
             {
                 await handle.RollBackAsync(e.Message, cancellationToken);
             }
-        }
-    }
-
-    private async Task MoveAsync(OperationHandle handle, VolumeOperation move, CancellationToken cancellationToken)
-    {
-        var remaining = move.TotalBytes;
-        foreach (var volume in move.Volumes)
-        {
-            var overwrite = move.Force || move.Installed.Contains(volume);
-            using var staged = await agents.CopyAsync(
-                move.SourceNodeId, move.TargetNodeId, volume, remaining, overwrite, AddProgress, cancellationToken);
-
-            // A deposed leader fails here, or else its successor's import has discarded this staged copy.
-            await handle.CommitAsync((view, operation) => OperationWrites.BeforeInstall(view, operation, volume), cancellationToken);
-            await staged.InstallAsync(CopyIdentities.InstalledBy(store.Current, move, volume), cancellationToken);
-        }
-
-        // Before the claims switch, so that no cluster backup can bring back a source that does not know (VOL-12).
-        foreach (var volume in move.Volumes)
-        {
-            if (CopyIdentities.SupersededBy(store.Current, move, volume) is { } mark)
-            {
-                await agents.SupersedeAsync(move.SourceNodeId, volume, mark, cancellationToken);
-            }
-        }
-
-        void AddProgress(int bytes)
-        {
-            remaining = Math.Max(0, remaining - bytes);
-            handle.AddProgress(bytes);
         }
     }
 }

@@ -47,7 +47,8 @@ internal sealed class RestoreAgents(INodeStreams streams) : IRestoreAgents
         await ReceiveAsync(stream, CancellationToken.None);
     }
 
-    private static async Task<RestoreReply> ReceiveAsync(NodeStream stream, CancellationToken cancellationToken)
+    /// <summary>Receives the reply, and ends the exchange.</summary>
+    public static async Task<RestoreReply> ReceiveAsync(NodeStream stream, CancellationToken cancellationToken)
     {
         var reply = await stream.ReceiveAsync<RestoreReply>(cancellationToken);
         try

@@ -31,6 +31,24 @@ internal sealed class VolumeAgents(INodeStreams streams, TimeProvider time) : IV
         return AskAsync<Empty>(nodeId, command, cancellationToken);
     }
 
+    public async Task<StagedCopy> StageAsync(
+        string sourceNodeId,
+        string targetNodeId,
+        RestoreCommand import,
+        Action<int> progress,
+        CancellationToken cancellationToken)
+    {
+        using var source = await streams.OpenAsync(sourceNodeId, VolumeStreams.Protocol, cancellationToken);
+        var exported = await BeginExportAsync(source, import.Volume, isLive: false, cancellationToken);
+        using var target = await streams.OpenAsync(targetNodeId, BackupNames.RestoreProtocol, cancellationToken);
+        await target.SendAsync(import, cancellationToken);
+        await target.RequestAsync<ArchiveSummary>(
+            stop => source.RelayArchiveAsync(target, progress, stop), cancellationToken);
+        await target.SendAsync(new Empty(), cancellationToken);
+        var reply = await RestoreAgents.ReceiveAsync(target, cancellationToken);
+        return new StagedCopy(import.Volume, exported.Labels, reply.Identity);
+    }
+
     public async Task<IStagedVolume> CopyAsync(
         string sourceNodeId,
         string targetNodeId,

@@ -235,6 +235,9 @@ public static class NodeCapabilities
     /// <summary>Managers restore volumes in groups, and the agent sets aside what a restore replaces.</summary>
     public static NodeCapability Restores { get; } = new("reversible-restores", "restores that can be undone");
 
+    /// <summary>Managers put the target's former data back after a move has failed.</summary>
+    public static NodeCapability ReversibleMoves { get; } = new("reversible-moves", "moves that keep replaced data");
+
     /// <summary>Managers remove the images that deployments have pushed. Until all of them do, those stay.</summary>
     public static NodeCapability ImageExpiry { get; } = new("image-expiry", "the expiry of images");
 
@@ -270,6 +273,7 @@ public static class NodeCapabilities
         RegistryCopies,
         VolumeGuard,
         MountGuard,
+        ReversibleMoves,
         Lifecycle,
         Releases,
         SafeRollbacks,

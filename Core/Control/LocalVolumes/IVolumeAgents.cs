@@ -17,7 +17,15 @@ public interface IVolumeAgents
     /// <summary>Marks a copy as superseded on its node, durably, if it has the id of <paramref name="mark"/>.</summary>
     Task SupersedeAsync(string nodeId, string volume, CopyIdentity mark, CancellationToken cancellationToken);
 
-    /// <summary>Copies an unused volume to the target's staging area, verified and synced. It discards an earlier staged copy of that volume.</summary>
+    /// <summary>Copies an unused volume beside the target's, verified and synced, with a restore's IMPORT.</summary>
+    Task<StagedCopy> StageAsync(
+        string sourceNodeId,
+        string targetNodeId,
+        RestoreCommand import,
+        Action<int> progress,
+        CancellationToken cancellationToken);
+
+    /// <summary>The same in a swarm with older nodes. It discards an earlier staged copy of that volume.</summary>
     Task<IStagedVolume> CopyAsync(
         string sourceNodeId,
         string targetNodeId,
@@ -27,6 +35,12 @@ public interface IVolumeAgents
         Action<int> progress,
         CancellationToken cancellationToken);
 }
+
+/// <summary>A volume that is ready for its swap.</summary>
+/// <param name="Volume">Its name.</param>
+/// <param name="Labels">Those that it has on the source.</param>
+/// <param name="FormerIdentity">Of the data that the target has in place; null for none.</param>
+public sealed record StagedCopy(string Volume, IDictionary<string, string> Labels, CopyIdentity? FormerIdentity);
 
 /// <summary>A complete copy that no container can see yet. It is discarded unless it is installed before it is disposed.</summary>
 public interface IStagedVolume : IDisposable

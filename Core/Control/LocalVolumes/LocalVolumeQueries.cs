@@ -103,6 +103,7 @@ public static class LocalVolumeQueries
             .Select(c => c.Volume)
             .Union(claims.Select(g => g.Key))
             .Union(users.Select(g => g.Key).Where(n => !LocalMounts.IsBind(n)));
+        var unreverted = MoveSwaps.Unreverted(view, nodeId).SelectMany(move => move.Volumes).ToHashSet();
         return
             from name in names
             let copy = view.LocalVolumes.Copy(nodeId, name)
@@ -121,6 +122,7 @@ public static class LocalVolumeQueries
                 Claims = { claims[name].Select(c => NameOf(c.Service, c.Slot)).Order(StringComparer.Ordinal) },
                 Users = { users[name].Select(NameOf).Distinct().Order(StringComparer.Ordinal) },
                 Note = operation is not null ? $"{operation.Title}: {operation.Phase.ToString().ToLowerInvariant()}{(operation.Note.Length > 0 ? $" ({operation.Note})" : "")}"
+                    : unreverted.Contains(name) ? MoveSwaps.ObstacleOf(view, nodeId, name)
                     : fault is not null ? fault.Problem
                     : state == State.Stale || (state == State.Unclaimed && copy?.Reason.Length > 0) ? copy.Reason
                     : node is null ? "the node is not in the swarm"

@@ -125,6 +125,12 @@ internal static class OperationPlans
 
     public static void RequireUnlocked(StoreView view, string nodeId, string volume)
     {
+        // The claims of a dead node can still be released or taken over.
+        if (view.IsConnected(nodeId) && MoveSwaps.ObstacleOf(view, nodeId, volume) is { } unreverted)
+        {
+            throw UseCaseException.Precondition(unreverted).Because(ErrorReason.InUse);
+        }
+
         // A restore locks its volumes again if its load fails.
         var locks = view.LocalVolumes.ActiveOperations.Where(o => o.IsLocking || o.RestoreId.Length > 0);
         if (locks.FirstOrDefault(o => o.Volumes.Contains(volume) && o.NodeIds.Contains(nodeId)) is { } operation)

@@ -27,7 +27,7 @@ public static class OperationSteps
         {
             Phase.Stopping => AwaitStop(operation, view, unchangedFor),
             Phase.Copying when unchangedFor > Lease => RolledBack(operation, "the manager that served it stopped responding"),
-            Phase.Starting => AwaitStart(operation, view, unchangedFor),
+            Phase.Starting => MoveSwaps.AwaitTarget(view, AwaitStart(operation, view, unchangedFor), unchangedFor),
             _ => operation,
         };
     }

@@ -104,6 +104,11 @@ public static class BackupCommands
     // A backup of the wrong data would become the latest one.
     private static void RequireRightCopy(StoreView view, BackupUnit unit)
     {
+        if (MoveSwaps.ObstacleOf(view, unit.NodeId, unit.Volume) is { } unreverted)
+        {
+            throw UseCaseException.Precondition(unreverted);
+        }
+
         OperationPlans.RequireUnlocked(view, unit.NodeId, unit.Volume);
         if (VolumeRestores.Unfinished(view, unit.Claims) is not null)
         {

@@ -20,7 +20,8 @@ public static class ReplayedWork
         {
             if (operation is { IsLocking: true, Type: VolumeOperation.Types.Type.Move })
             {
-                transaction.Update(OperationSteps.RolledBack(operation, Reason));
+                // It may have committed since, so its target is not swapped back.
+                transaction.Update(OperationSteps.RolledBack(new VolumeOperation(operation) { Swap = null }, Reason));
             }
         }
 

@@ -18,7 +18,8 @@ internal static class RestoreClaims
             return $"the claims on {row.Title()} have changed";
         }
 
-        var isLocked = StoreKeys.VolumeLocks(LockOf(view, row)).Any(view.IsHeld);
+        var isLocked = StoreKeys.VolumeLocks(LockOf(view, row)).Any(view.IsHeld)
+            || MoveSwaps.ObstacleOf(view, row.TargetNodeId, row.Volume) is not null;
         return isLocked && !row.IsReadOnly() ? $"another operation on {row.Title()} is in progress" : null;
     }
 

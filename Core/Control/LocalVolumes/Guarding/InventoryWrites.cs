@@ -93,6 +93,7 @@ internal static class InventoryWrites
             .Where(claim => claim.Role != VolumeClaim.Types.Role.Unpinned)
             .ToLookup(claim => claim.Volume);
         var busy = view.LocalVolumes.ActiveOperations.SelectMany(operation => operation.Volumes).ToHashSet();
+        busy.UnionWith(MoveSwaps.Unreverted(view, nodeId).SelectMany(move => move.Volumes));
         foreach (var copy in NamedOn(view, nodeId))
         {
             if (copy.Mark == Mark.Remote || copy.IsMissing || busy.Contains(copy.Volume))

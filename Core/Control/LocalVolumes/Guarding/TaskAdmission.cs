@@ -143,7 +143,7 @@ internal sealed class TaskAdmission
         var volume = observed.Volume;
         var role = ClaimedRole(volume);
         var own = role is null ? null : _view.Find<VolumeClaim>(_demand.ClaimId(volume));
-        if (ObstacleOf(volume, own, claims) is { } obstacle)
+        if ((ObstacleOf(volume, own, claims) ?? MoveSwaps.ObstacleOf(_view, _task.NodeId, volume)) is { } obstacle)
         {
             Wait(obstacle);
             return;
