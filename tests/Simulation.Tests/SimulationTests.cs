@@ -14,6 +14,10 @@ public sealed class SimulationTests
         new Campaign("moves", seed => new VolumeMoves(seed).Run()).Run("1-15");
 
     [Fact]
+    public void ForcedMoves_WithAFaultAtEachStep_KeepTheTargetsDataUntilTheCommit() =>
+        new Campaign("forcedMoves", seed => new Restores.MoveFaults(seed).Run()).Run("0-59");
+
+    [Fact]
     public void Managers_FiveManagersFiftyAgents_LoseNothingThatWasAcknowledged() =>
         new Campaign("managers", seed => new Scenario(Plot.ManagerLoss, seed).Run()).Run("1-15");
 

@@ -91,6 +91,11 @@ public static class MoveSwaps
         };
     }
 
+    /// <summary>Whether a copy has the identity that a failed move has swapped in.</summary>
+    internal static bool IsUndone(StoreView view, VolumeCopy copy) =>
+        view.Find<VolumeOperation>(copy.Identity?.Id ?? "")
+            is { Type: VolumeOperation.Types.Type.Move, Error.Length: > 0, Installed.Count: 0 };
+
     internal static IEnumerable<VolumeOperation> Unreverted(StoreView view, string nodeId) =>
         Open(view).Where(move => move.TargetNodeId == nodeId && NeedsRevert(move));
 

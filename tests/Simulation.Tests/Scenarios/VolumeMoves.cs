@@ -62,7 +62,9 @@ internal sealed class VolumeMoves(int seed)
     private async Task StartAsync()
     {
         await _world.StartAsync();
-        await _world.LocalVolumes.EnableAsync();
+
+        // Every third swarm has an older manager.
+        await _world.LocalVolumes.EnableAsync(swapsMoves: seed % 3 != 0);
         var store = _world.Managers["m1"].Store;
         foreach (var (name, volumes) in new[] { ("db", Volumes), ("shipper", ["wal"]) })
         {

@@ -1,6 +1,8 @@
+using SwarmOrleans.Agent.Restoring;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
 using SwarmOrleans.Store;
+using SwarmOrleans.Tests.Simulation.Restores;
 
 namespace SwarmOrleans.Tests.Simulation.World;
 
@@ -43,7 +45,7 @@ internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
     /// Lets the managers copy volumes, keep their identities and accept restart in place: simulated managers have no
     /// agents to advertise that.
     /// </summary>
-    public async Task EnableAsync()
+    public async Task EnableAsync(bool swapsMoves = true)
     {
         var store = world.Managers["m1"].Store;
         var description = new NodeDescription
@@ -53,6 +55,11 @@ internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
                 NodeCapabilities.LocalVolumes.Name, NodeCapabilities.VolumeGuard.Name, NodeCapabilities.Lifecycle.Name,
             },
         };
+        if (swapsMoves)
+        {
+            description.Capabilities.AddRange([NodeCapabilities.Restores.Name, NodeCapabilities.ReversibleMoves.Name]);
+        }
+
         var managers = store.Current.Nodes.WithRole(NodeRole.Manager)
             .Select(n => new Node(n) { Description = description });
         await store.CommitAllAsync([.. managers.Select(node => new StoreTransaction().Update(node))], default);
@@ -60,6 +67,24 @@ internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
 
     public async Task<long> MakeRoomAsync(string nodeId, long bytes, CancellationToken cancellationToken) =>
         (await InspectAsync(nodeId, [], measure: false, cancellationToken)).FreeBytes;
+
+    public async Task<StagedCopy> StageAsync(
+        string sourceNodeId,
+        string targetNodeId,
+        RestoreCommand import,
+        Action<int> progress,
+        CancellationToken cancellationToken)
+    {
+        using var copy = (Staged)await CopyAsync(
+            sourceNodeId, targetNodeId, import.Volume, 0, import.Force, progress, cancellationToken);
+        var place = new SimPlace(world, targetNodeId, import);
+        Content[(targetNodeId, import.AsideName)] = copy.Content;
+        new ContentSwap(place, import).Stage();
+        var staged = new StagedCopy(import.Volume, new Dictionary<string, string>(), place.Identity);
+        world.Backups.OnChange?.Invoke();
+        await TravelAsync(targetNodeId, 100, cancellationToken);
+        return staged;
+    }
 
     public async Task<IStagedVolume> CopyAsync(
         string sourceNodeId,
@@ -110,6 +135,8 @@ internal sealed class SimLocalVolumes(SimWorld world) : IVolumeAgents
 
     private sealed class Staged(SimLocalVolumes volumes, (string Node, string Volume) target, int content) : IStagedVolume
     {
+        public int Content => content;
+
         public async Task InstallAsync(CopyIdentity? identity, CancellationToken cancellationToken)
         {
             var delivery = volumes.DeliverAsync(this, target, content, identity);

@@ -37,6 +37,12 @@ internal static class InventoryWrites
             };
             var stored = view.LocalVolumes.Copy(nodeId, name);
             var copy = Present(stored, nodeId, observed, remote.Contains(name), claimed.Contains(name));
+            if (claimed.Contains(name) && stored?.Expected?.Id != copy.Expected?.Id && MoveSwaps.IsUndone(view, copy))
+            {
+                // The report is from before the swap back.
+                copy.Expected = stored?.Expected;
+            }
+
             AddSource(view, copy, inventory);
             if (stored is null)
             {

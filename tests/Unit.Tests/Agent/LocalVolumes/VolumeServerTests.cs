@@ -89,6 +89,21 @@ public sealed class VolumeServerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task InstallOfAnOlderManager_SetsTheFormerDataAside_AlsoIfItIsRepeated()
+    {
+        foreach (var name in (string[])["first", "second"])
+        {
+            using var staged = await StageAsync(Tar(Zeros(name)));
+            await staged.InstallAsync(new CopyIdentity { Id = "move" }, Stop);
+        }
+
+        await _engine.IdleAsync();
+        var aside = Assert.Single((await _engine.ListAsync(Stop)).Local, name => name != "data");
+        Assert.Equal("old", await File.ReadAllTextAsync(_engine.PathOf(aside, "old"), Stop));
+        Assert.Equal(["second"], Files());
+    }
+
+    [Fact]
     public Task VolumeWithData_NeedsForce() => AssertRefusedAsync("not empty", StageAsync(Tar(Zeros("a")), overwrite: false));
 
     [Fact]
@@ -115,8 +130,7 @@ public sealed class VolumeServerTests : IAsyncLifetime
         Assert.NotEqual(0, (await ExportAsync(isLive: true)).Length);
 
         using var staged = await StageAsync(Tar(Zeros("a")));
-        await Assert.ThrowsAsync<NodeStreamException>(() => staged.InstallAsync(null, Stop));
-        Assert.Equal(["old"], Files());
+        await AssertRefusedAsync("stranger", staged.InstallAsync(null, Stop));
     }
 
     private static PaxTarEntry Zeros(string name) => new(TarEntryType.RegularFile, name) { DataStream = new MemoryStream(new byte[1024]) };

@@ -181,6 +181,14 @@ internal sealed class ClaimWorld : IVolumeAgents
     public async Task<long> MakeRoomAsync(string nodeId, long bytes, CancellationToken cancellationToken) =>
         (await InspectAsync(nodeId, [], measure: false, cancellationToken)).FreeBytes + ReclaimableBytes;
 
+    public Task<StagedCopy> StageAsync(
+        string sourceNodeId,
+        string targetNodeId,
+        RestoreCommand import,
+        Action<int> progress,
+        CancellationToken cancellationToken) =>
+        throw new NotSupportedException("the simulation covers copying");
+
     public Task<IStagedVolume> CopyAsync(
         string sourceNodeId,
         string targetNodeId,
