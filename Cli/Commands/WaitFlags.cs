@@ -50,6 +50,8 @@ internal sealed class WaitFlags
             if (wait.Last is { PreviousSpec: not null, UpdateStatus.State: UpdateStatus.Types.UpdateState.Paused })
             {
                 await globals.Error.WriteLineAsync($"To go back, run \"swarmctl service rollback {name}\".");
+                await new Releases.RollbackHints(globals.Connect(result), globals.Error)
+                    .WriteAsync(wait.Last, cancellationToken);
             }
 
             throw;

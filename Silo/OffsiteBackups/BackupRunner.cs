@@ -232,9 +232,12 @@ internal sealed class BackupRunner(
             if (!found.IsFallback && sameKind.Count > target.Settings.KeepLast)
             {
                 var expired = await repository.FindExpiredAsync(found, target.Settings, cancellationToken);
-                await repository.ForgetAsync(SizeDrops.Spare(expired, drops), cancellationToken);
+                var forgotten = SizeDrops.Spare(expired, drops);
+                await repository.ForgetAsync(forgotten, cancellationToken);
+                series.RemoveAll(snapshot => forgotten.Contains(snapshot.Id));
             }
 
+            KnownSnapshots.Record(result, series);
             return new BackupOutcome(result);
         }
         catch (ResticException e)

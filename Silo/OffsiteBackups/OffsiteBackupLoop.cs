@@ -2,6 +2,7 @@ using Google.Protobuf.WellKnownTypes;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Store;
 
@@ -43,6 +44,7 @@ internal sealed partial class OffsiteBackupLoop(
             .ToList();
         var ids = units.Where(unit => unit.Gap == BackupGap.None).Select(unit => unit.Id).ToHashSet();
         var unmounted = units.Where(unit => unit.Gap == BackupGap.Unmounted).Select(unit => unit.Id).ToHashSet();
+        unmounted.UnionWith(EarlierVolumes.Remembered(view, ids));
         foreach (var record in view.All<BackupRecord>().Where(record => !runningIds.Contains(record.Id)))
         {
             if (!ids.Contains(record.Id) && unmounted.Contains(record.Id) && record.LastGood is not null)

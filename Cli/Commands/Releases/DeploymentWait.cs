@@ -125,6 +125,8 @@ internal sealed class DeploymentWait
             {
                 await _globals.Error.WriteLineAsync(
                     $"To go back to release {number}, run {_stack.Command("rollback", number)}.");
+                await new RollbackHints(_globals.Connect(_result), _globals.Error)
+                    .WriteAsync(_stack.Name, number, cancellationToken);
             }
         }
         catch (RpcException e)

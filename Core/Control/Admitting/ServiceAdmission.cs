@@ -63,6 +63,8 @@ internal static class ServiceAdmission
         AppHostLabels.WarnOfOlderNodes,
         VolumeWarnings.Warn,
         ProjectWarnings.Warn,
+        Projects.AnonymousFailovers.Warn,
+        Releases.RollbackRisks.Warn,
         Releases.MovedRoutes.Warn,
 
         // These warn of settings that do not do what they seem to.

@@ -35,7 +35,7 @@ internal static class ChangeProblems
             Remedy[] remedies =
             [
                 Remedy.Manual("give the new task a node; the update then continues"),
-                Remedy.Run("go back", $"service rollback {subject.Name}").If(service.PreviousSpec is not null),
+                RollbackRemedies.OfService(view, service),
             ];
             var cause = PlacementWaits.Describe(wait);
             assessment.Add(new Symptom(ProblemKinds.UpdateBlocked, Severity.Warning, subject, cause, remedies)

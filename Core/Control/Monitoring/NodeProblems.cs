@@ -22,6 +22,10 @@ public static class NodeProblems
         if (TaskFacts.IsDown(node))
         {
             assessment.Add(Down(view, node));
+            if (view.Count<BackupTarget>() > 0 && view.LocalVolumes.ClaimsOn(node.Id).Any(view.IsLive))
+            {
+                assessment.Recheck(now + VolumeRemedies.RecheckInterval);
+            }
         }
         else
         {
@@ -57,7 +61,7 @@ public static class NodeProblems
         var isExpected = node.IsDrained() || node.Description is null;
         var cause = node.Status.Message.Length > 0 ? $"it is down: {node.Status.Message}" : "it is down";
         Remedy[] remedies =
-            [NodeRemedies.Start(view, node), NodeRemedies.Restore(view, node.Id), NodeRemedies.Remove(view, node)];
+            [NodeRemedies.Start(view, node), LostNodeRemedy.Of(view, node.Id), NodeRemedies.Remove(view, node)];
         var severity = isExpected ? Severity.Advice : Severity.Warning;
         return new Symptom(ProblemKinds.NodeDown, severity, ProblemObjects.Of(node), cause, remedies)
         {

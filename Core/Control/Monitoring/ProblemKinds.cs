@@ -61,6 +61,7 @@ internal static class ProblemKinds
     public const string VolumeFault = "volume-fault";
     public const string VolumeWarning = "volume-warning";
     public const string NestedVolume = "nested-volume";
+    public const string AnonymousVolume = "anonymous-volume";
     public const string ClusterVolume = "cluster-volume";
     public const string ImageQuota = "image-quota";
     public const string ImageLost = "image-lost";

@@ -13,6 +13,7 @@ public static class ReleaseProblems
 {
     // Nothing is left to undo after a rollback, so the warning would stay until the next deployment.
     private static readonly TimeSpan RolledBackWarning = TimeSpan.FromHours(1);
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>Assesses a stack.</summary>
     public static Assessment Of(StoreView view, string stack, DateTimeOffset now)
@@ -24,22 +25,24 @@ public static class ReleaseProblems
             return assessment;
         }
 
+        // Tasks and restores change the remedies, and mark no stack.
+        assessment.Recheck(now + RecheckInterval);
         var endedAt = release.EndedAt?.ToDateTimeOffset() ?? now;
         var severity = Severity.Warning;
         var cause = $"release {release.Number} has failed{ProblemTexts.TaskError}{release.Reason}";
         var target = RollbackTargetOf(view, stack);
         var tasks = release.Services.Select(entry => view.Find<SwarmTask>(entry.FailedTaskId)).OfType<SwarmTask>();
         var isUpgrading = tasks.Any(task => SlowStarts.MayBeUpgrading(view.Find<Service>(task.ServiceId), task));
-        var isLate = !isUpgrading && tasks.Any(IsLateOnData);
+        var isLate = !isUpgrading && release.Services.Any(entry => IsLateOnData(view, release, entry));
         var hasBrokenCheck = tasks.Any(SlowStarts.HasBrokenCheck);
         var kept = release.Services.Where(IsKept).Select(entry => entry.Name).ToList();
         Remedy[] remedies =
         [
             Remedy.Manual("let the new task become ready, and deploy again").If(isUpgrading && !hasBrokenCheck),
             Remedy.Manual("deploy again, since the new task is ready now").If(isLate),
-            Remedy.Run($"go back to release {target}", $"stack rollback {stack}")
-                .Losing(isUpgrading || isLate ? "access to the data, if the new task has begun to upgrade it" : "")
-                .If(target is not null && (release.Outcome != Outcome.RolledBack || kept.Count > 0)),
+            Remedy.Run($"go back to release {target?.Number}", $"stack rollback {stack}")
+                .If(release.Outcome != Outcome.RolledBack || kept.Count > 0)
+                .RollingBackTo(view, target, now),
             Remedy.Manual("deploy a fix"),
         ];
         if (release.Outcome == Outcome.RolledBack)
@@ -82,14 +85,26 @@ public static class ReleaseProblems
     }
 
     // For data that is older than that release, the problem of its restore has the remedies.
-    private static ulong? RollbackTargetOf(StoreView view, string stack)
+    private static Release? RollbackTargetOf(StoreView view, string stack)
     {
         var target = RollbackChoice.Default(view, stack);
-        return target is null || UndoneMigrations.MissingFor(view, target).Any() ? null : target.Number;
+        return target is null || UndoneMigrations.MissingFor(view, target).Any() ? null : target;
     }
 
     private static bool IsKept(ReleasedService entry) =>
         entry.Outcome == Outcome.Succeeded && entry.Change != ReleasedService.Types.Change.None;
+
+    // A restore replaces the task that has failed.
+    private static bool IsLateOnData(StoreView view, Release release, ReleasedService entry)
+    {
+        var released = view.Find<ReleaseSpecs>(release.Id)?.Services.FirstOrDefault(IsOfEntry);
+        var tasks = view.Tasks.OfService(entry.ServiceId).Where(task => task.IsWanted()).ToList();
+        var successors = tasks.FindAll(task => released is not null && NormalSpec.Equal(task.Spec, released.Spec.Task));
+        return tasks.Exists(task => task.Id == entry.FailedTaskId && IsLateOnData(task))
+            || (entry.Outcome == Outcome.Failed && successors.Count > 0 && successors.TrueForAll(IsLateOnData));
+
+        bool IsOfEntry(ReleasedSpec spec) => spec.ServiceId == entry.ServiceId;
+    }
 
     private static bool IsLateOnData(SwarmTask task) =>
         task.IsServing() && task.FailureCount() == 0 && SlowStarts.HasData(task);

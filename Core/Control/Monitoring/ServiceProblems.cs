@@ -63,6 +63,7 @@ public static class ServiceProblems
         ChangeProblems.Add(assessment, view, assessed, now);
         MinReadyProblems.Add(assessment, view, assessed, now);
         SpreadProblems.Add(assessment, view, assessed, now);
+        Projects.AnonymousFailovers.Add(assessment, view, service);
         RouteProblems.AddClosedPorts(assessment, view, service);
         return assessment;
     }

@@ -108,7 +108,7 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
     private static bool IsOfSameCopy(BackupSnapshot first, BackupSnapshot second) =>
         first.Owner == second.Owner && first.Lineage == second.Lineage;
 
-    private static string Describe(BackupSnapshot snapshot) =>
+    internal static string Describe(BackupSnapshot snapshot) =>
         $"{BackupNames.ShortId(snapshot)} ({snapshot.Owner}, {snapshot.Time.ToDateTimeOffset():u}, "
         + $"{snapshot.SizeBytes} bytes)";
 

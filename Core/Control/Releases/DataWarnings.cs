@@ -30,7 +30,7 @@ public static class DataWarnings
                 continue;
             }
 
-            warnings.AddRange(OfMounts(service.ActiveSpec(), change.NewSpec));
+            warnings.AddRange(OfMounts(view, service, change.NewSpec));
             var replaced = view.Tasks.OfService(service.Id).Where(task => IsReplaced(task, change.NewSpec)).ToList();
             if (replaced.Count > 0)
             {
@@ -39,17 +39,23 @@ public static class DataWarnings
 
             if (replaced.Exists(task => SlowStarts.MayBeUpgrading(service, task)))
             {
-                warnings.Add($"this interrupts {change.Name}, which is not ready yet and may be upgrading its data");
+                warnings.Add(OfUpgradingTask(change.Name));
             }
             else if (rollbackTo is not null && replaced.Exists(task => ServesAfterFailure(view, stack, task)))
             {
-                warnings.Add($"{change.Name} serves although its release has failed, and may have upgraded its data");
+                warnings.Add(OfLateTask(change.Name));
             }
         }
 
         var sparesMigrations = stopping.Count == 0 || stack.Length == 0;
         return sparesMigrations ? warnings : [.. warnings, .. OfMigrations(view, stack, stopping)];
     }
+
+    internal static string OfUpgradingTask(string service) =>
+        $"this interrupts {service}, which is not ready yet and may be upgrading its data";
+
+    internal static string OfLateTask(string service) =>
+        $"{service} serves although its release has failed, and may have upgraded its data";
 
     /// <summary>The anonymous volumes that an update drops. Those of a Compose project have a source.</summary>
     internal static IEnumerable<string> OfAnonymousVolumes(StoreView view, StackChange change)
@@ -140,8 +146,9 @@ public static class DataWarnings
         }
     }
 
-    private static IEnumerable<string> OfMounts(ServiceSpec old, ServiceSpec? next)
+    private static IEnumerable<string> OfMounts(StoreView view, Service service, ServiceSpec? next)
     {
+        var old = service.ActiveSpec();
         if (next?.Task.Container is not { } container)
         {
             yield break;
@@ -154,7 +161,7 @@ public static class DataWarnings
         foreach (var mount in volumes.Where(mount => mount.Source.Length > 0))
         {
             var successor = container.Mounts.FirstOrDefault(other => PathOf(other) == PathOf(mount));
-            if (successor is null || DataOf(successor) != DataOf(mount))
+            if (successor is null || !HaveSameData(view, service, mount, successor))
             {
                 var from = AnonymousVolumes.IsAnonymous(mount) ? "its anonymous volume" : TitleOf(mount);
                 var to = delivered.Contains(PathOf(mount)) ? "the project's files" : TitleOf(successor);
@@ -162,6 +169,20 @@ public static class DataWarnings
                     + "the data is not copied";
             }
         }
+    }
+
+    // A file can give the anonymous volume of a single replica its present name.
+    private static bool HaveSameData(StoreView view, Service service, Mount first, Mount second)
+    {
+        if (DataOf(first) == DataOf(second))
+        {
+            return true;
+        }
+
+        var tasks = view.Tasks.OfService(service.Id).Where(task => task.IsWanted()).ToList();
+        return tasks.Count > 0
+            && DataOf(first).Subpath == DataOf(second).Subpath
+            && tasks.TrueForAll(t => LocalMounts.SourceOf(first, t, null) == second.Source);
     }
 
     private static string PathOf(Mount mount) => LocalMounts.Normalize(mount.Target);

@@ -8,8 +8,13 @@ namespace SwarmOrleans.Control.Releases;
 public static class ReleaseDecisions
 {
     /// <summary>A running release as it is to be stored; null if it stays as it is.</summary>
-    public static Release? Next(StoreView view, Release release, IIdSource ids, DateTimeOffset now) =>
-        ReleaseJudge.Decide(release, view.Find<ReleaseSpecs>(release.Id)!, id => InputOf(view, id, ids, now), now);
+    public static Release? Next(StoreView view, Release release, IIdSource ids, DateTimeOffset now)
+    {
+        var specs = view.Find<ReleaseSpecs>(release.Id)!;
+        var decided = ReleaseJudge.Decide(release, specs, id => InputOf(view, id, ids, now), now);
+        var next = Projects.AnonymousFailovers.WithImageVolumes(view, decided ?? release);
+        return next.Equals(release) ? null : next;
+    }
 
     /// <summary>A service with its dependencies and its running release.</summary>
     public static ServiceInput InputOf(StoreView view, string serviceId, IIdSource ids, DateTimeOffset now) => new()

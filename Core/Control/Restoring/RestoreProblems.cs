@@ -19,8 +19,8 @@ public static class RestoreProblems
         var symptoms = view.All<VolumeRestore>()
             .OrderByDescending(row => row.Meta.Version.Index)
             .Select(row => OfRevert(view, row) ?? OfFailure(view, row) ?? OfNewerCopy(view, row))
-            .Concat(RestoreFacts.SetAsideIn(view).Select(row => OfSetAside(row, now)))
-            .Concat(view.All<Service>().Where(s => s.UndoneMigration is not null).Select(s => OfMigration(view, s)));
+            .Concat(RestoreFacts.SetAsideIn(view).Select(row => OfSetAside(view, row, now)))
+            .Concat(view.All<Service>().Select(service => OfMigration(view, service, now)));
         return [.. symptoms.OfType<Symptom>().DistinctBy(symptom => symptom.Id)];
     }
 
@@ -54,8 +54,8 @@ public static class RestoreProblems
         var canUndo = isUp && row.Progress?.Content == RestoreContent.Restored && RestoreFacts.HasSetAside(view, row);
         Remedy[] remedies =
         [
-            Remedy.Run("put the former content back", $"backup undo {RestoreFacts.Shorten(row.GroupId())}").If(canUndo),
-            Remedy.Run("remove the cause, and restore it again", again).If(isUp && isOfBackup),
+            RestoreRemedies.Undo(view, "put the former content back", RestoreFacts.Shorten(row.GroupId())).If(canUndo),
+            Remedy.Run("remove the cause, and restore it again", again).If(isUp && isOfBackup).Repeating(view, row),
             Remedy.Manual("restore it on a node that is READY").If(!isUp),
             Remedy.Run("give up", CancelLine(row)).Losing("what has not been restored"),
         ];
@@ -77,9 +77,9 @@ public static class RestoreProblems
         var isLast = !row.IsRecovery && !view.All<VolumeRestore>()
             .Any(other => other.Volume == row.Volume && other.Progress?.Sequence > row.Progress?.Sequence);
         var volume = CommandWords.Quote(row.Volume);
-        var use = isLast && copy.NodeId == row.SourceNodeId
-            ? $"backup undo {volume}"
-            : $"volume claim {volume} --node {node}";
+        var undo = RestoreRemedies.Undo(view, "use that copy", row.Volume);
+        var claim = Remedy.Run("use that copy", $"volume claim {volume} --node {node}");
+        var use = isLast && copy.NodeId == row.SourceNodeId && undo.IsPossible ? undo : claim;
         var drop = LocalMounts.IsBind(row.Volume)
             ? Remedy.Run($"delete it on {node}, or only forget it", $"volume release {volume} --node {node}")
             : Remedy.Run("delete it", $"volume rm {volume} --node {node}");
@@ -88,25 +88,26 @@ public static class RestoreProblems
             ProblemKinds.Restore,
             hasReturned ? Severity.Warning : Severity.Advice,
             $"it was restored{origin}, and {node} {finding} what was written later",
-            Remedy.Run("use that copy", use).Losing("what was written since the restore"),
+            use.Losing("what was written since the restore"),
             drop.Losing($"what was written only on {node}"));
         return row.IsRecovery ? symptom : symptom with { Id = $"{ProblemKinds.Restore}/{copy.Id}" };
     }
 
-    private static Symptom? OfSetAside(VolumeRestore row, DateTimeOffset now)
+    private static Symptom? OfSetAside(StoreView view, VolumeRestore row, DateTimeOffset now)
     {
         var since = row.Progress.EndedAt.ToDateTimeOffset();
         var cause = $"the content that a restore set aside on {since:u} still takes space on {row.TargetNodeName}";
+        var volumes = RestoreFacts.GroupOf(view, row).Where(other => RestoreFacts.HasSetAside(view, other));
         var discard = Remedy.Run("delete it", $"backup discard {RestoreFacts.Shorten(row.GroupId())}")
-            .Losing("the way back from that restore");
+            .Losing($"the way back from that restore of {string.Join(", ", volumes.Select(other => other.Volume))}");
         return now - since < AdviceDelay
             ? null
             : SymptomOf(row, ProblemKinds.SetAside, Severity.Advice, cause, discard);
     }
 
-    private static Symptom? OfMigration(StoreView view, Service migration)
+    private static Symptom? OfMigration(StoreView view, Service migration, DateTimeOffset now)
     {
-        var dataTime = migration.UndoneMigration.DataTime;
+        var dataTime = migration.UndoneMigration?.DataTime;
         if (dataTime is null || migration.PendingDelete || !UndoneMigrations.IsDue(view, migration))
         {
             return null;
@@ -118,7 +119,8 @@ public static class RestoreProblems
             Severity.Warning,
             ProblemObjects.Of(migration),
             $"the data was restored to {dataTime.ToDateTimeOffset():u}, before the last run of this migration",
-            Remedy.Run("return to the release of that time", rollback ?? "").If(rollback is not null),
+            Remedy.Run("return to the release of that time", rollback ?? "")
+                .RollingBackTo(view, UndoneMigrations.ReleaseAt(view, migration, dataTime), now),
             Remedy.Manual($"run it again with {UndoneMigrations.DeploymentOf(migration)}"));
     }
 

@@ -63,10 +63,7 @@ internal static class UndoneMigrations
     public static string? RollbackOf(StoreView view, Service migration, Timestamp? dataTime)
     {
         var project = ProblemObjects.StackOf(migration);
-        var release = view.ReleasesOf(project).LastOrDefault(
-            release => release.Outcome == Release.Types.Outcome.Succeeded
-                && release.StartedAt.Seconds <= dataTime?.Seconds);
-        if (release is null)
+        if (ReleaseAt(view, migration, dataTime) is not { } release)
         {
             return null;
         }
@@ -75,6 +72,12 @@ internal static class UndoneMigrations
             ? FormattableString.Invariant($"stack rollback {project} {release.Number}")
             : FormattableString.Invariant($"compose rollback {release.Number} -p {project}");
     }
+
+    /// <summary>That release.</summary>
+    public static Release? ReleaseAt(StoreView view, Service migration, Timestamp? dataTime) =>
+        view.ReleasesOf(ProblemObjects.StackOf(migration)).LastOrDefault(
+            release => release.Outcome == Release.Types.Outcome.Succeeded
+                && release.StartedAt.Seconds <= dataTime?.Seconds);
 
     /// <summary>The undone migrations of a release that is newer than their data. A rollback to it runs none.</summary>
     public static IEnumerable<Service> MissingFor(StoreView view, Release release)

@@ -51,7 +51,7 @@ internal sealed record VolumeDemand(SwarmTask Task, VolumeAffinity Policy, IRead
         return task.JobIteration is not null || mounts.All(mount => mount.Readonly) ? Role.Follower : Role.Writer;
     }
 
-    private static VolumeAffinity ConfiguredPolicyOf(TaskSpec? spec, Cluster? cluster) =>
+    public static VolumeAffinity ConfiguredPolicyOf(TaskSpec? spec, Cluster? cluster) =>
         spec?.Placement is { VolumeAffinity: not VolumeAffinity.Default and var own } ? own
         : cluster?.Spec is { VolumeAffinity: not VolumeAffinity.Default and var inherited } ? inherited
         : VolumeAffinity.Prefer;

@@ -246,7 +246,7 @@ internal sealed class RestorePlanner(
         CancellationToken cancellationToken)
     {
         var former = new List<RestoreCandidates>();
-        foreach (var path in MovedDirectories.FormerPathsOf(view, own.Row))
+        foreach (var path in MovedDirectories.FormerPathsOf(view, own.Row).Concat(EarlierVolumes.Of(view, own.Row)))
         {
             try
             {
@@ -254,11 +254,14 @@ internal sealed class RestorePlanner(
             }
             catch (Exception e) when (BackupOutcome.IsExpected(e) && !cancellationToken.IsCancellationRequested)
             {
-                plan.Warnings.Add($"the backups of the earlier path {path} cannot be read: {e.Message}");
+                var kind = own.Row.Bind is null ? "volume" : "path";
+                plan.Warnings.Add($"the backups of the earlier {kind} {path} cannot be read: {e.Message}");
             }
         }
 
-        return MovedDirectories.Choose(view, own, former, wanted, plan);
+        return own.Row.Bind is null
+            ? EarlierVolumes.Choose(view, own, former, wanted, plan)
+            : MovedDirectories.Choose(view, own, former, wanted, plan);
     }
 
     private async Task<RestoreCandidates> ReadAsync(

@@ -14,7 +14,7 @@ using SwarmOrleans.Tests.Simulation.World;
 namespace SwarmOrleans.Tests.Simulation.Restores;
 
 /// <summary>Restores in virtual time. Each story begins with 1 in the backups and 2 in the volumes (BAK-11).</summary>
-public sealed class RestoreTests
+public sealed partial class RestoreTests
 {
     [Fact]
     public void Restores_WithAFaultAtEachStep_KeepTheFormerContent_AndSayWhichIsInPlace() =>

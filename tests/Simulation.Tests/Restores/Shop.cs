@@ -100,6 +100,14 @@ internal sealed class Shop(SimWorld world)
         await BackUpAsync(name);
     }
 
+    /// <summary>Adds a service with a volume of its name.</summary>
+    public async Task AddServiceAsync(string name, string node)
+    {
+        var spec = SpecOf(name, $"{Behaviour.Good}:1", node, name);
+        await new Services(Manager.Store, world.Ids, Manager.Clock).CreateAsync(spec, default);
+        await UntilAsync("it runs", () => View.LocalVolumes.ClaimsOf(name).Count > 0 && Runs(name));
+    }
+
     public async Task RollBackAsync(ulong number)
     {
         var releases = new StackReleases(Manager.Store, world.Ids, Manager.Clock);

@@ -12,6 +12,11 @@ public sealed partial class SituationTableTests
         ["machine that has joined again"] = new(t => t.RejoinedAsync(), "a", "b"),
         ["database in the image's volume"] = new(t => t.NestedDatabaseAsync(), Refused, Silent),
         ["two servers on a share"] = new(t => t.SharedDatabaseAsync(), Refused, Silent),
+        ["anonymous volume that fails over"] = new(t => t.AnonymousVolumeAsync(), Warned, Silent)
+        {
+            Fronts = [FrontEnd.Compose, FrontEnd.Service, FrontEnd.Console, FrontEnd.DockerApi, FrontEnd.Sdk],
+        },
+        ["rollback onto newer data"] = new(t => t.NewerDataAsync(), Warned, Silent) { Fronts = WithFiles },
         ["twin on a volume"] = new(t => t.TwinAsync(), Warned, Silent),
         ["volume with other options"] = new(t => t.OtherOptionsAsync(), Warned, Silent),
         ["task that leaves its data"] = new(t => t.LeavesDataAsync(), Warned, Silent),
@@ -56,6 +61,21 @@ public sealed partial class SituationTableTests
         var image = _isHarmful ? "postgres:15" : "good:1";
         await DeployAsync(new Edit { Image = image, Keys = "volumes: ['data:/var/lib/postgresql/data']" });
         return await AskAsync(new() { Replicas = 2 }, "two database servers");
+    }
+
+    private async Task<string> AnonymousVolumeAsync()
+    {
+        AddNode("b");
+        await DeployAsync(new Edit { Keys = _isHarmful ? "volumes: [/uploads]" : "volumes: [/tmp]" });
+        return await AskAsync(new() { Replicas = 2 }, "a failover would leave");
+    }
+
+    private async Task<string> NewerDataAsync()
+    {
+        await DeployAsync(new Edit { Keys = Volume }, new Edit("other"));
+        var web = new Edit { Image = _isHarmful ? "good:2" : "good:1", Megabytes = 20 };
+        await DeployAsync(web, new Edit("other") { Image = "missing:2" });
+        return await AskAsync(new() { RollsBack = true }, "earlier version cannot read");
     }
 
     private async Task<string> TwinAsync()

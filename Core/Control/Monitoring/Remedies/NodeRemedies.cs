@@ -1,6 +1,4 @@
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control.OffsiteBackups;
-using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
@@ -22,34 +20,6 @@ internal static class NodeRemedies
     public static Remedy Renew(string node) => Remedy.Manual($"fix the renewal error in the swarmd log on {node}");
 
     public static Remedy Unlock(string nodes) => Remedy.Manual($"run \"swarmctl cluster unlock\" on {nodes}");
-
-    /// <summary>For a dead node whose data has backups, while another node can take them.</summary>
-    public static Remedy Restore(StoreView view, string nodeId)
-    {
-        const string Purpose = "restore its last backups on another node";
-        var units = view.LocalVolumes.ClaimsOn(nodeId)
-            .Where(claim => claim.Role != VolumeClaim.Types.Role.Unpinned && view.Count<BackupTarget>() > 0)
-            .Where(claim => !LocalMounts.IsBind(claim.Volume) || OperationPlans.IsMounted(view, claim))
-            .GroupBy(
-                claim => claim.Volume,
-                claim => $"{BackupNames.RepositoryOf(claim.Volume)}/{BackupUnits.OwnerOf(claim)}")
-            .Select(ids => (Volume: ids.Key,
-                Record: ids.Select(view.Find<BackupRecord>).FirstOrDefault(r => r is not null)))
-            .OrderBy(unit => unit.Volume, StringComparer.Ordinal)
-            .ToList();
-        if (units.Min(unit => unit.Record?.LastGood?.Snapshot.Time.ToDateTimeOffset()) is not { } oldest)
-        {
-            return Remedy.Manual(Purpose).If(false);
-        }
-
-        var name = CommandWords.OfNode(view, nodeId);
-        var without = units.Where(unit => unit.Record is { LastGood: null }).Select(unit => unit.Volume).ToList();
-        var releases = without.Select(volume => $"volume release {CommandWords.Quote(volume)} --node {name}");
-        return Remedy.Run(Purpose, releases.Append($"backup restore --lost-node {name}"))
-            .Losing($"what was written since {oldest:u}{string.Concat(without.Select(v => $", and all data in {v}"))}")
-            .If(TaskFacts.IsDown(view.Find<Node>(nodeId)))
-            .If(view.All<Node>().Any(other => TaskFacts.IsOpen(other) && RestoreFacts.IsReversibleOn(view, other.Id)));
-    }
 
     /// <summary>Not while it has claimed data, which a removal would cut off from its services.</summary>
     public static Remedy Remove(StoreView view, Node node)

@@ -5,6 +5,8 @@ namespace SwarmOrleans.Control.Monitoring;
 /// <summary>One way to end a problem: commands that run as they are printed, or a manual step.</summary>
 public sealed record Remedy
 {
+    private const int MaxEffectLength = 2000;
+
     private readonly string _step;
 
     private Remedy(string step) => _step = step;
@@ -25,9 +27,11 @@ public sealed record Remedy
         {
             var commands = Commands.Count > 0 ? $" with \"{string.Join("\", then \"", Commands)}\"" : "";
             var loss = DataLoss.Length > 0 ? $"; this loses {DataLoss}" : "";
-            return _step + commands + loss;
+            return _step + commands + loss + Truncation.To(MaxEffectLength, Effects);
         }
     }
+
+    private string Effects { get; init; } = "";
 
     /// <summary>A step outside the swarm, or one that needs the operator's own input.</summary>
     public static Remedy Manual(string step) => new(step);
@@ -41,6 +45,10 @@ public sealed record Remedy
 
     /// <summary>Says how much data it loses.</summary>
     public Remedy Losing(string data) => this with { DataLoss = data };
+
+    /// <summary>Adds what else the plan of its command says.</summary>
+    public Remedy Noting(params IEnumerable<string> effects) =>
+        this with { Effects = Effects + string.Concat(effects.Distinct().Select(effect => $"; {effect}")) };
 
     internal ProblemRemedy ToMessage() => new() { Text = Text, Commands = { Commands }, DataLoss = DataLoss };
 }

@@ -86,12 +86,8 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
 
     public Remedy[] OfPausedUpdate()
     {
-        var revisions = view.Find<ServiceProgress>(service.Id)?.Revisions ?? [];
-        var hasTarget = RevisionChoice.IsPreviousUnfinished(service, revisions)
-            ? RevisionChoice.LastFinished(service, revisions) is not null
-            : service.PreviousSpec is not null;
-        var rollBack = Remedy.Run("go back", $"service rollback {_name}")
-            .If(hasTarget && service.UpdateStatus.State == UpdateStatus.Types.UpdateState.Paused);
+        var rollBack = RollbackRemedies.OfService(view, service)
+            .If(service.UpdateStatus.State == UpdateStatus.Types.UpdateState.Paused);
         var fix = IsFailedPull(service.UpdateStatus.Message) ? FixPull : Fix;
         return StatusCauses.IsPausedByOperator(service)
             ? [Remedy.Run("continue", $"service resume {_name}"), rollBack]

@@ -62,7 +62,7 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
             yield break;
         }
 
-        var lostNode = NodeRemedies.Restore(view, _nodeId).If(claims.Any(claim => LastBackupOf(claim) is not null));
+        var lostNode = LostNodeRemedy.Of(view, _nodeId).If(claims.Any(claim => LastBackupOf(claim) is not null));
         var restores = lostNode.IsPossible ? [lostNode] : Restore(target);
 
         // A machine that has joined again probably has the very copy.
@@ -151,11 +151,13 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
 
         var flags = FlagsFor(targetId) + (targetId == _nodeId ? " --force" : "");
         var lines = new List<string>();
+        var restored = new List<(BackupUnit, BackupSnapshot)>();
         foreach (var claim in claims)
         {
             if (LastBackupOf(claim) is { } snapshot)
             {
                 lines.Add($"volume restore {claim.Volume} --from-backup {BackupNames.ShortId(snapshot)} {flags}");
+                restored.Add((UnitOf(claim), snapshot));
             }
             else
             {
@@ -164,7 +166,9 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
             }
         }
 
-        yield return Remedy.Run("restore the last backup", lines).Losing(loss);
+        yield return Remedy.Run("restore the last backup", lines)
+            .Losing(loss)
+            .Noting(RestoreRemedies.EffectsOf(view, restored, targetId));
     }
 
     private bool HasSameName(string nodeId) => view.NodeName(nodeId) == view.NodeName(_nodeId);
@@ -204,10 +208,13 @@ internal sealed class VolumeRemedies(StoreView view, IReadOnlyList<VolumeClaim> 
 
     private BackupSnapshot? LastBackupOf(VolumeClaim claim)
     {
-        var sharers = view.LocalVolumes.ClaimsOn(_nodeId).Where(other => other.Volume == claim.Volume);
-        var record = view.Find<BackupRecord>(BackupUnits.OfClaims(view, [.. sharers]).Id);
-        return view.Count<BackupTarget>() > 0 && record is { VerifyError: "" } ? record.LastGood?.Snapshot : null;
+        var unit = UnitOf(claim);
+        var isUsable = view.Count<BackupTarget>() > 0 && view.Find<BackupRecord>(unit.Id) is { VerifyError: "" };
+        return isUsable ? KnownSnapshots.Of(view, unit.Volume, [unit.Owner]).FindLast(s => !s.IsDamaged) : null;
     }
+
+    private BackupUnit UnitOf(VolumeClaim claim) => BackupUnits.OfClaims(
+        view, [.. view.LocalVolumes.ClaimsOn(_nodeId).Where(other => other.Volume == claim.Volume)]);
 
     private string? EmptyTarget() => view.All<Node>()
         .Where(node => node.Id != _nodeId && TaskFacts.IsOpen(node) && HasAgent(node))

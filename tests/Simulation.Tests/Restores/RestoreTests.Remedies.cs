@@ -1,0 +1,53 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Control.Restoring;
+
+namespace SwarmOrleans.Tests.Simulation.Restores;
+
+/// <summary>What a remedy says is what its command then does.</summary>
+public sealed partial class RestoreTests
+{
+    // With many backups, the last common run is older than those that the store knows.
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(10, 2)]
+    public void LostNodeRemedy_StatesTheTimeThatItsCommandGoesBackTo(int backups, int content) => Run(async shop =>
+    {
+        await shop.AddServiceAsync("mail", "w02");
+        shop.Write(1);
+        await shop.BackUpAsync();
+        shop.Write(2);
+        for (var i = 0; i < backups; i++)
+        {
+            await shop.World.PauseAsync(5);
+            await shop.BackUpAsync("files");
+            await shop.BackUpAsync("mail");
+        }
+
+        await shop.LoseAsync("w02");
+        var remedy = NodeProblems.Of(shop.View, shop.View.Find<Node>("w02"), shop.World.Time.GetUtcNow())
+            .Symptoms[0].Remedies.Single(remedy => remedy.Commands.Count > 0);
+        var named = Assert.Single(remedy.Commands).Split(" --backup ").Skip(1);
+        var rows = await shop.RestoreAsync(new StartRestoreRequest { LostNodeId = "w02", Snapshots = { named } });
+
+        var oldest = rows.Min(row => row.Snapshot.Time.ToDateTimeOffset());
+        Assert.Equal($"what was written since {oldest:u}", remedy.DataLoss);
+        Assert.All(rows, row => Assert.Contains($"{row.Volume} on {row.TargetNodeName}", remedy.Text));
+        Assert.Equal(content, shop.Contents[1]);
+    });
+
+    [Fact]
+    public void UndoRemedy_NamesEveryVolumeThatItSwaps() => Run(async shop =>
+    {
+        await shop.LoseAsync("w02");
+        await shop.RestoreAsync();
+        await shop.ReturnAsync("w02");
+        await shop.UntilAsync("its copies are listed", () => ProblemsOf(shop).Count > 0);
+
+        var remedy = RestoreProblems.Of(shop.View, shop.World.Time.GetUtcNow())[0].Remedies.First();
+        var rows = await shop.UndoAsync(Assert.Single(remedy.Commands)["swarmctl backup undo ".Length..]);
+
+        Assert.Contains("it swaps back db on w01, files on w02, index on w02", remedy.Text);
+        Assert.Equal(Shop.Volumes, rows.Select(row => row.Volume).Order(StringComparer.Ordinal));
+    });
+}

@@ -1,0 +1,130 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control;
+using SwarmOrleans.Control.OffsiteBackups;
+using SwarmOrleans.Control.Restoring;
+using SwarmOrleans.Tests.Unit.Releases;
+
+namespace SwarmOrleans.Tests.Unit.Remedies;
+
+/// <summary>The warnings before a failover, and the backups of a slot's earlier volumes (VOL-23, BAK-80).</summary>
+public sealed class AnonymousVolumeTests : MonitoredTest
+{
+    private const string Warning = "a failover would leave";
+
+    private readonly RestorePlan _plan = new();
+
+    [Theory]
+    [InlineData("/www/uploads", "", true)]
+    [InlineData("/tmpl", "", true)]
+    [InlineData("/tmp", "", false)]
+    [InlineData("/var/cache/nginx/", "", false)]
+    [InlineData("/app/node_modules", "", false)]
+    [InlineData("/run/php", "", false)]
+    [InlineData("/www/uploads", "no route", false)]
+    [InlineData("/www/uploads", "named volume", false)]
+    [InlineData("/www/uploads", "constraint", false)]
+    [InlineData("/www/uploads", "prefer", false)]
+    public async Task UpAndStatus_WarnOnlyOfDataThatAFailoverLeaves(string path, string difference, bool warns)
+    {
+        AddNode("b");
+        var spec = difference == "named volume" ? Blog(path).WithData() : Blog(path);
+        spec.Annotations.Labels.Remove(difference == "no route" ? "swarmorleans.route" : "");
+        spec.Annotations.Labels["swarmorleans.volume-affinity"] = difference == "prefer" ? "prefer" : "require";
+        spec.Task.Placement = difference == "constraint" ? new() { Constraints = { "node.id==a" } } : null;
+
+        var deployed = await Swarm.StartAsync(spec);
+        await PassAsync(30);
+
+        Assert.Equal(warns, deployed.Warnings.Any(text => text.Contains(Warning, StringComparison.Ordinal)));
+        Assert.Equal(warns, Status().Contains(Warning, StringComparison.Ordinal));
+        Assert.DoesNotContain(Warning, Swarm.History[0].Services[0].Warning);
+    }
+
+    [Fact]
+    public async Task VolumeOfTheImage_IsWarnedOfOnce_ByTheFirstRelease()
+    {
+        AddNode("b");
+        var deployed = await Swarm.StartAsync(Blog());
+        Change<Service>(Swarm.Service("web").Id, web => AnonymousVolumes.SetImageTargets(web.Spec.Task, ["/www"]));
+
+        var warning = (await Swarm.EndAsync(deployed)).Services[0].Warning;
+
+        Assert.Equal(2, warning.Split("\"volumes: [web-www:/www]\"").Length);
+    }
+
+    [Fact]
+    public async Task EarlierVolumes_AreThoseOfTheSameServiceSlotAndPath()
+    {
+        var row = await DeployAsync("/a/b");
+        string[] expected = [Record("shop_web.1", "/a/b", 0), Record("shop_web.1", "/a/b", 7)];
+        Record("shop_web.1", "/a-b", 0);
+        Record("shop_web.2", "/a/b", 0);
+        Record("bank_web.1", "/a/b", 0);
+        Create(new BackupRecord { Id = "volumes/named/shop_web.1", LastGood = new() });
+
+        Assert.Equivalent(expected, EarlierVolumes.Of(View, row), strict: true);
+        Assert.Equal(5, EarlierVolumes.Remembered(View, new HashSet<string>()).Count());
+    }
+
+    // The own backup is from second 30, the earlier ones from 10 and 20.
+    [Theory]
+    [InlineData("/www", 15, "", "first", "gets a backup of the earlier")]
+    [InlineData("/www", 35, "second", "second", "gets a backup of the earlier")]
+    [InlineData("/www", 35, "", "own", "second .* of second, first .* of first")]
+    [InlineData("/www", 35, "own", "own", "^$")]
+    [InlineData("/www", 5, "", "own", "^$")]
+    [InlineData("/tmp", 15, "", "own", "^$")]
+    public async Task Restore_TakesOrNamesEarlierBackups(string path, int before, string id, string taken, string text)
+    {
+        var row = await DeployAsync(path);
+
+        Assert.Equal(taken, Choose(row, before, id).Choice.Volume);
+        Assert.Equal(taken == "own" ? row.Volume : taken, row.Progress.BackupOf);
+        Assert.Matches(text, string.Concat(_plan.Warnings));
+    }
+
+    [Fact]
+    public async Task Restore_WithSeveralEarlierVolumes_LetsTheUserChoose()
+    {
+        var row = await DeployAsync("/www");
+
+        Assert.Matches("of second, .* of first", Assert.Throws<UseCaseException>(() => Choose(row, 25, "")).Message);
+    }
+
+    internal static ServiceSpec Blog(params string[] paths)
+    {
+        var spec = ReleaseWorld.Routed("good:1");
+        spec.Annotations.Labels["swarmorleans.volume-affinity"] = "require";
+        spec.Task.Container.Mounts.AddRange(
+            paths.Select(path => new Mount { Type = Mount.Types.Type.Volume, Target = path }));
+        return spec;
+    }
+
+    private RestoreCandidates Choose(VolumeRestore row, int before, string id)
+    {
+        var wanted = new StartRestoreRequest { Before = new Timestamp { Seconds = before }, Snapshots = { id } };
+        return EarlierVolumes.Choose(View, Of("own", 30), [Of("second", 20), Of("first", 10)], wanted, _plan);
+
+        RestoreCandidates Of(string name, int second) => new(
+            row,
+            new SnapshotChoice(name, ["shop_web.1"], ""),
+            [new() { Id = name, Owner = "shop_web.1", Lineage = name, Time = new() { Seconds = second } }]);
+    }
+
+    private async Task<VolumeRestore> DeployAsync(string path)
+    {
+        await Swarm.DeployAsync(Blog(path));
+        var claim = Assert.Single(View.All<VolumeClaim>());
+        return RestoreRows.Prepare(View, new() { Id = "r", Volume = claim.Volume, ClaimIds = { claim.Id } }, "o", []);
+    }
+
+    private string Record(string slot, string path, ulong renewals)
+    {
+        var name = AnonymousVolumes.SourceOf(path, renewals)
+            .Replace("{{.Service.Name}}.{{.Task.Slot}}", slot, StringComparison.Ordinal)
+            .Replace("{{.Service.ID}}", "removed", StringComparison.Ordinal);
+        Create(new BackupRecord { Id = $"volumes/{name}/{slot}", LastGood = new() });
+        return name;
+    }
+}
