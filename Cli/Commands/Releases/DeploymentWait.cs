@@ -125,7 +125,7 @@ internal sealed class DeploymentWait
             {
                 await _globals.Error.WriteLineAsync(
                     $"To go back to release {number}, run {_stack.Command("rollback", number)}.");
-                await new RollbackHints(_globals.Connect(_result), _globals.Error)
+                await new RollbackHints(_globals.Connect(_result), _globals.Error) { Known = _response.Warnings }
                     .WriteAsync(_stack.Name, number, cancellationToken);
             }
         }

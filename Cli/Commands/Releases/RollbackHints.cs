@@ -6,6 +6,9 @@ namespace SwarmOrleans.Cli.Commands.Releases;
 /// <summary>Follows the suggestion of a rollback with the warnings of its dry run.</summary>
 internal sealed class RollbackHints(CallInvoker manager, TextWriter output)
 {
+    /// <summary>The warnings that the command has printed already.</summary>
+    public IEnumerable<string> Known { get; init; } = [];
+
     public Task WriteAsync(string stack, ulong release, CancellationToken cancellationToken) => WriteAsync(async () =>
     {
         var request = new RollBackStackRequest { Name = stack, Number = release, DryRun = true };
@@ -31,7 +34,7 @@ internal sealed class RollbackHints(CallInvoker manager, TextWriter output)
     {
         try
         {
-            foreach (var warning in await plan())
+            foreach (var warning in (await plan()).Except(Known))
             {
                 await output.WriteLineAsync($"  If you do: {warning}");
             }

@@ -11,7 +11,10 @@ public static class KnownSnapshots
     /// <summary>Notes in a result the snapshots of its copy, oldest first, that its retention has kept.</summary>
     public static void Record(BackupResult result, IEnumerable<BackupSnapshot> kept)
     {
-        var earlier = kept.TakeWhile(snapshot => snapshot.Id != result.Snapshot.Id).TakeLast(MaxPredecessors);
+        var earlier = kept
+            .TakeWhile(snapshot => snapshot.Id != result.Snapshot.Id)
+            .Where(snapshot => !snapshot.IsFallback)
+            .TakeLast(MaxPredecessors);
         result.Predecessors.AddRange(
             earlier.Select(s => new BackupSnapshot { Id = s.Id, Time = s.Time, Run = s.Run, Mode = s.Mode }));
     }
@@ -36,6 +39,11 @@ public static class KnownSnapshots
             Mode = snapshot.Mode,
             IsDamaged = damaged.Contains(snapshot.Id),
         });
-        return [.. snapshots];
+        if (record.Fallback?.LastGood is { } files && !FallbackBackups.NeedlessIn(view).Contains(files.Id))
+        {
+            snapshots = snapshots.Append(new BackupSnapshot(files) { IsDamaged = damaged.Contains(files.Id) });
+        }
+
+        return [.. snapshots.OrderBy(snapshot => snapshot.Time)];
     }
 }

@@ -94,6 +94,7 @@ public static partial class EarlierVolumes
         return own;
 
         BackupSnapshot? LatestOf(RestoreCandidates volume) => volume.Snapshots
+            .Where(volume.Choice.MayBeLatest)
             .LastOrDefault(snapshot => snapshot.Time.Seconds <= (wanted.Before?.Seconds ?? long.MaxValue));
 
         bool HasNamed(RestoreCandidates volume) => wanted.Snapshots.Any(id => RunChoice.IsKnown(id, [volume]));

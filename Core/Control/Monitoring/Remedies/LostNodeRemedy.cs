@@ -83,7 +83,7 @@ internal sealed class LostNodeRemedy
         RunChoice.Apply(_view, all, _request, part.Plan);
         if (released.Count == 0 && rows.Count > 0)
         {
-            RestoreRows.Group(_view, rows, part.Plan, DateTimeOffset.UnixEpoch);
+            RestoreRemedies.Complete(_view, rows, part.Plan);
         }
 
         // The target may have a common run that is older than the store knows, and the command would take that.

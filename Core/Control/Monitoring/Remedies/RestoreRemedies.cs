@@ -55,6 +55,24 @@ internal static class RestoreRemedies
         return EffectsOf(view, rows);
     }
 
+    /// <summary>The rest of the plan for rows that have their snapshots, as far as it needs no node.</summary>
+    /// <exception cref="UseCaseException">The restore would be refused.</exception>
+    public static void Complete(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
+    {
+        var dumps = new DumpRestores(view, rows, plan, new RandomIdSource(new Random(1)));
+        foreach (var row in rows.FindAll(row => row.Progress.LoadsDump))
+        {
+            dumps.AddLayouts(row, []);
+        }
+
+        foreach (var row in rows.FindAll(row => row.Snapshot is { IsFallback: true, Contents: not null }))
+        {
+            dumps.CompanionsOf(row);
+        }
+
+        RestoreRows.Group(view, rows, plan, DateTimeOffset.UnixEpoch);
+    }
+
     public static string PlacesOf(IEnumerable<VolumeRestore> rows) =>
         string.Join(", ", rows.Select(row => $"{row.Volume} on {row.TargetNodeName}").Order(StringComparer.Ordinal));
 
@@ -69,7 +87,7 @@ internal static class RestoreRemedies
                 RestoreRows.SetSnapshot(view, row, row.Snapshot, plan);
             }
 
-            RestoreRows.Group(view, rows, plan, DateTimeOffset.UnixEpoch);
+            Complete(view, rows, plan);
             return [.. plan.Warnings];
         }
         catch (UseCaseException e)

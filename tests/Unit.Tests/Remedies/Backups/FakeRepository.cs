@@ -119,8 +119,10 @@ internal sealed class FakeRepository : IRepository
         BackupSnapshot snapshot,
         CancellationToken cancellationToken) => throw new NotSupportedException();
 
+    /// <summary>The blob becomes a directory of its name.</summary>
     public Task<string> RestoreAsync(string snapshotId, string directory, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+        Task.FromResult(
+            Directory.CreateDirectory(Path.Combine(directory, "_data", BlobOf(snapshotId))).Parent!.FullName);
 
     public Task DumpAsync(
         string snapshotId,
