@@ -24,7 +24,7 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, D
                 break;
             case (Verb.Import, [var name]):
                 await staging.RunAsync(
-                    name, (staged, stop) => ImportAsync(name, command, staged, stream, adapter, stop), cancellationToken);
+                    name, (path, stop) => ImportAsync(name, command, path, stream, adapter, stop), cancellationToken);
                 break;
             case (Verb.Remove, [var name]):
                 await engine.RemoveAsync(name, cancellationToken);

@@ -129,8 +129,13 @@ public sealed class VolumeServerTests : IAsyncLifetime
         await AssertRefusedAsync("stranger", ExportAsync(isLive: false));
         Assert.NotEqual(0, (await ExportAsync(isLive: true)).Length);
 
-        using var staged = await StageAsync(Tar(Zeros("a")));
-        await AssertRefusedAsync("stranger", staged.InstallAsync(null, Stop));
+        await AssertRefusedAsync("stranger", InstallAsync());
+
+        async Task InstallAsync()
+        {
+            using var staged = await StageAsync(Tar(Zeros("a")));
+            await staged.InstallAsync(null, Stop);
+        }
     }
 
     private static PaxTarEntry Zeros(string name) => new(TarEntryType.RegularFile, name) { DataStream = new MemoryStream(new byte[1024]) };
