@@ -4,6 +4,7 @@ using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Guarding;
 using SwarmOrleans.Agent.LocalVolumes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Databases;
 
 namespace SwarmOrleans.Agent.Docker;
 
@@ -23,12 +24,7 @@ internal sealed class DockerContainerPrograms(DockerClient client, bool isLocal)
             return null;
         }
 
-        var variables = new Dictionary<string, string>();
-        foreach (var parts in (config.Env ?? []).Select(variable => variable.Split('=', 2)))
-        {
-            variables[parts[0]] = parts.ElementAtOrDefault(1) ?? "";
-        }
-
+        var variables = ServerCommands.VariablesOf(config.Env ?? []);
         var mounts = new Dictionary<string, DatabaseFiles?>();
         foreach (var mount in container.Mounts ?? [])
         {

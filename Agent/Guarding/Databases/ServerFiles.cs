@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Databases;
 
 namespace SwarmOrleans.Agent.Guarding;
 
@@ -76,7 +77,7 @@ internal sealed partial class ServerFiles(ContainerProgram container, Func<strin
             return data;
         }
 
-        var file = DatabaseServers.ValueOf(server, "config_file", "--config_file", "--config-file");
+        var file = ServerCommands.ValueOf(server, "config_file", "--config_file", "--config-file");
         if (server.Contains("-C") || (file ?? data) is null)
         {
             return data;

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Databases;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 
@@ -128,9 +129,9 @@ internal sealed record Twin(Service Service, string Volume)
         {
             var container = Service.Spec.Task.Container;
             var targets = container.Mounts.Where(mount => mount.Source == Volume).Select(mount => mount.Target);
-            return DatabaseImages.MayRunServer(container)
-                && DatabaseImages.DataVariableOf(container) is null
-                && targets.Any(DatabaseImages.IsUsualDirectory);
+            return DatabaseSpecs.MayRunServer(container)
+                && DatabaseSpecs.DataVariableOf(container) is null
+                && targets.Any(DatabaseKind.IsInAnyHome);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using SwarmOrleans.Contracts.Databases;
 
 namespace SwarmOrleans.Hosting.Deploying;
 
@@ -22,7 +23,7 @@ internal sealed class Postgres(ComposeProject project, List<IResource> resources
 
     public static bool HasData(IResource resource) =>
         IsServer(resource) && resource.Annotations.OfType<ContainerMountAnnotation>()
-            .Any(mount => mount.Target.TrimEnd('/') is "/var/lib/postgresql" or "/var/lib/postgresql/data");
+            .Any(mount => DatabaseKind.Postgres.IsUsualMount(mount.Target));
 
     /// <summary>Adds a job for each server's missing databases, so that the server itself does not change.</summary>
     public void AddJobs(DistributedApplicationModel model)

@@ -26,6 +26,40 @@ public sealed class DatabaseRuleTests
         Assert.Matches(isRefused ? "two database servers" : "^$", error?.Message ?? "");
     }
 
+    [Theory]
+    [InlineData("pgvector/pgvector:pg17", "", true)]
+    [InlineData("pgvector/pgvector:pg17", "-c,fsync=on", true)]
+    [InlineData("pgvector/pgvector:pg17", "sleep,1000", false)]
+    [InlineData("acme/db", "sh,-c,exec postgres -h 0.0.0.0", true)]
+    [InlineData("acme/db", "sh,-c,PGDATA=/var/lib/postgresql/data/$HOSTNAME postgres", false)]
+    [InlineData("acme/db", "", false)]
+    public async Task SecondServer_IsRecognized_ByImageOrCommand(string image, string command, bool isRefused)
+    {
+        var spec = OnShare("db", ":/a", 2);
+        spec.Task.Container.Image = image;
+        spec.Task.Container.Args.AddRange(command.Split(',', StringSplitOptions.RemoveEmptyEntries));
+
+        var error = await Record.ExceptionAsync(() => _world.StartAsync(spec));
+
+        Assert.Matches(isRefused ? "two database servers" : "^$", error?.Message ?? "");
+    }
+
+    [Fact]
+    public async Task SecondServer_OfAnyImage_IsRefused_OnceAnAgentHasRecognizedTheFirst()
+    {
+        var spec = OnShare("db", ":/a", 1);
+        spec.Task.Container.Image = "good:1";
+        await _world.DeployAsync(spec.Clone());
+        var progress = _world.View.All<ServiceProgress>().Single().Clone();
+        progress.Databases.Add(new OwnedDatabase { Slot = 1, Files = new DatabaseFiles { Volume = "db" } });
+        _world.Commit(new StoreTransaction().Update(progress));
+        spec.Replicated.Replicas = 2;
+
+        var error = await Assert.ThrowsAsync<UseCaseException>(() => _world.StartAsync(spec));
+
+        Assert.Contains("two database servers", error.Message);
+    }
+
     [Fact]
     public async Task Update_IsRefused_UntilTheImagesVolumeIsMounted()
     {

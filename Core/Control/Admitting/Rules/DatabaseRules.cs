@@ -1,6 +1,8 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Databases;
 using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Control.Releases;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control;
 
@@ -33,18 +35,19 @@ internal static class DatabaseRules
     /// <summary>An agent does not see a server on another node.</summary>
     public static void RequireOneServerPerShare(Proposal proposal, Admitted admitted)
     {
+        var view = proposal.View;
         foreach (var service in proposal.Written)
         {
             var spec = service.Next.Spec;
-            if (ShareOf(spec) is not { } share)
+            if (ShareOf(view, spec) is not { } share)
             {
                 continue;
             }
 
             var danger = $"two database servers on the network share {share.Device}, which corrupts the data";
-            var servers = proposal.After.Where(other => ShareOf(other.Spec) == share).ToList();
+            var servers = proposal.After.Where(other => ShareOf(view, other.Spec) == share).ToList();
             var count = servers.Sum(ServersOf);
-            var before = proposal.View.All<Service>().Where(other => ShareOf(other.Spec) == share).Sum(ServersOf);
+            var before = view.All<Service>().Where(other => ShareOf(view, other.Spec) == share).Sum(ServersOf);
             if (count > Math.Max(1, before))
             {
                 throw UseCaseException.Precondition(
@@ -80,17 +83,17 @@ internal static class DatabaseRules
             return null;
         }
 
-        if (!DatabaseImages.MayRunServer(container) || DatabaseImages.HasDataFlag(container))
+        if (!DatabaseSpecs.MayRunServer(container) || DatabaseSpecs.HasDataFlag(container))
         {
             return null;
         }
 
-        if (DatabaseImages.DataVariableOf(container) is not { } variable)
+        if (DatabaseSpecs.DataVariableOf(container) is not { } variable)
         {
-            return task.Status.NestedVolumes.FirstOrDefault(DatabaseImages.IsUsualDirectory);
+            return task.Status.NestedVolumes.FirstOrDefault(DatabaseKind.IsInAnyHome);
         }
 
-        var data = LocalMounts.Normalize(variable.Split('=', 2)[1]);
+        var data = LocalMounts.Normalize(variable);
         var holder = container.Mounts.Select(mount => LocalMounts.Normalize(mount.Target))
             .Concat(task.Status.NestedVolumes)
             .Where(path => BindMounts.IsWithin(data, path))
@@ -101,7 +104,7 @@ internal static class DatabaseRules
     // A global service may be constrained to one node.
     private static double ServersOf(Service service) => service.Spec.Replicated?.Replicas ?? 1;
 
-    private static Share? ShareOf(ServiceSpec spec)
+    private static Share? ShareOf(StoreView view, ServiceSpec spec)
     {
         if (spec.Task?.Container is not { } container
             || container.Mounts.FirstOrDefault(IsSharedData) is not { } mount)
@@ -109,19 +112,25 @@ internal static class DatabaseRules
             return null;
         }
 
-        var isServer = DatabaseImages.HasKnownImage(container) && DatabaseImages.MayRunServer(container);
+        var isServer = DatabaseSpecs.KindOf(container) is not null || HasRunAsServer(view, container);
         var options = mount.VolumeOptions.DriverConfig.Options;
         var address = options.GetValueOrDefault("o", "").Split(',').FirstOrDefault(o => o.Split('=')[0] == "addr");
         var device = options.GetValueOrDefault("device", "").Split('@')[^1].TrimEnd('/');
-        var share = new Share(address, device, mount.VolumeOptions.Subpath, DatabaseImages.DataVariableOf(container));
+        var share = new Share(address, device, mount.VolumeOptions.Subpath, DatabaseSpecs.DataVariableOf(container));
         var hasTemplate = $"{address}{device}{share.Subpath}{share.Variable}".Contains("{{", StringComparison.Ordinal);
-        return isServer && !hasTemplate && !DatabaseImages.HasDataFlag(container) ? share : null;
+        return isServer && !hasTemplate && !DatabaseSpecs.HasDataFlag(container) ? share : null;
     }
+
+    // An agent has seen what an image of any name runs.
+    private static bool HasRunAsServer(StoreView view, ContainerSpec container) => view.All<Service>()
+        .Where(service => service.Spec.Task?.Container?.Image == container.Image)
+        .SelectMany(service => view.Find<ServiceProgress>(service.Id)?.Databases ?? [])
+        .Any(database => database.Command.SequenceEqual(container.Command.Concat(container.Args)));
 
     private static bool IsSharedData(Mount mount) =>
         mount.VolumeOptions?.DriverConfig?.Options.GetValueOrDefault("type") is "nfs" or "nfs4" or "cifs"
         && !mount.Readonly
-        && DatabaseImages.IsUsualDirectory(mount.Target);
+        && DatabaseKind.IsInAnyHome(mount.Target);
 
     private sealed record Share(string? Address, string Device, string Subpath, string? Variable);
 }

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace SwarmOrleans.Agent.Guarding;
+namespace SwarmOrleans.Contracts.Databases;
 
 /// <summary>Finds the programs that a container's command starts, behind entry points and shells. Pure.</summary>
 internal sealed partial class CommandLines(IReadOnlyDictionary<string, string> environment)
