@@ -25,6 +25,10 @@ internal sealed class MountingExecutor(IExecutor inner, VolumeMounter volumes) :
 
     public Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken) => inner.PrefetchAsync(spec, cancellationToken);
 
+    public Task<string?> CheckSuccessorAsync(
+        SwarmTask task, ContainerSpec successor, CancellationToken cancellationToken) =>
+        inner.CheckSuccessorAsync(task, successor, cancellationToken);
+
     public ITaskController CreateController(SwarmTask task, TaskFiles files)
     {
         if (task.Volumes.Count == 0)

@@ -28,7 +28,8 @@ public sealed partial class DockerExecutor
         pauser.Recover();
         var scratch = new ScratchContainers(_engine.Client, workerDirectory, disablesExec);
         _ = scratch.CleanUpAsync();
+        var servers = StartUpgrades(time);
         return new BackupAgent(
-            volumes.CreateAccess(), containers, pauser, scratch, _engine.LoadingVolumes, repositories, time);
+            volumes.CreateAccess(), containers, pauser, scratch, _engine.LoadingVolumes, servers, repositories, time);
     }
 }

@@ -29,6 +29,11 @@ public interface IExecutor : IAsyncDisposable
     /// <exception cref="TaskException">It cannot be pulled.</exception>
     Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken) => Task.CompletedTask;
 
+    /// <summary>Why a prefetched spec certainly cannot open a running task's database; null if it may.</summary>
+    /// <exception cref="TaskException">The engine does not answer.</exception>
+    Task<string?> CheckSuccessorAsync(SwarmTask task, ContainerSpec successor, CancellationToken cancellationToken) =>
+        Task.FromResult<string?>(null);
+
     /// <summary>A controller for a task, which may be running already from before a restart of the agent.</summary>
     /// <param name="task">The task, its templates expanded.</param>
     /// <param name="files">Its secrets and configs; the controller writes them when it prepares the task, they are removed at its end.</param>

@@ -1,4 +1,5 @@
 using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Agent.DatabaseUpgrades;
 using SwarmOrleans.Agent.OffsiteBackups.Pausing;
 using SwarmOrleans.Agent.OffsiteBackups.Scratch;
 using SwarmOrleans.Agent.Restoring;
@@ -27,6 +28,7 @@ public sealed class BackupAgent : IAsyncDisposable
         ContainerPauser pauser,
         ScratchContainers scratch,
         LoadingVolumes loading,
+        ServerContainers servers,
         IRepositories repositories,
         TimeProvider time)
     {
@@ -38,7 +40,11 @@ public sealed class BackupAgent : IAsyncDisposable
         var dumps = new DumpUploader(volumes, pausedCopy, _commands);
         _uploader = new VolumeUploader(volumes, repositories, pausedCopy, dumps, time);
         _downloader = new VolumeDownloader(volumes);
-        _restores = new RestoreAgent(volumes, _downloader, _commands, repositories) { Loading = loading };
+        _restores = new RestoreAgent(volumes, _downloader, _commands, repositories)
+        {
+            Loading = loading,
+            Upgrades = new UpgradeAgent(volumes, containers, servers, _commands),
+        };
         _scratch = new ScratchLoader(volumes, _downloader, scratch, _commands);
     }
 

@@ -201,7 +201,8 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
         }
     }
 
-    private async Task PassAsync(
+    /// <summary>Feeds a dump to a restore command that has started.</summary>
+    public async Task PassAsync(
         IExecChannel process, BackupCommand command, DumpReader readDump, CancellationToken cancellationToken)
     {
         var end = new OutputTail();

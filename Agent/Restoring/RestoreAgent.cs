@@ -1,4 +1,5 @@
 using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Agent.DatabaseUpgrades;
 using SwarmOrleans.Agent.LocalVolumes;
 using SwarmOrleans.Agent.OffsiteBackups;
 using SwarmOrleans.Agent.OffsiteBackups.Binds;
@@ -15,11 +16,23 @@ internal sealed class RestoreAgent(
 {
     public LoadingVolumes Loading { get; init; } = new();
 
+    public UpgradeAgent? Upgrades { get; init; }
+
     public async Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
     {
         var command = await stream.ReceiveAsync<RestoreCommand>(cancellationToken);
         try
         {
+            if (command.Upgrade is not null)
+            {
+                command.Upgrade = await UpgradeAgent.ReceiveAsync(stream, cancellationToken);
+                if (command.Verb == Verb.InspectServer)
+                {
+                    await Upgrades!.AnswerInspectionAsync(stream, command.Upgrade, cancellationToken);
+                    return;
+                }
+            }
+
             RequireValid(command);
             if (command.Verb == Verb.Import)
             {
@@ -108,6 +121,11 @@ internal sealed class RestoreAgent(
             ? await OpenVolumeAsync(command, cancellationToken)
             : new BindPlace(volumes, site, command);
         var swap = new ContentSwap(place, command);
+        if (Upgrades is not null && !swap.IsOutdated)
+        {
+            await Upgrades.RunAsync(command, place, swap, cancellationToken);
+        }
+
         switch (command.Verb)
         {
             case var _ when swap.IsOutdated:
@@ -144,7 +162,7 @@ internal sealed class RestoreAgent(
             Directory.CreateDirectory(imported);
         }
 
-        return await swap.RunAsync(cancellationToken);
+        return new RestoreReply(await swap.RunAsync(cancellationToken)) { Upgrade = command.Upgrade?.Plan };
     }
 
     private async Task<VolumePlace> OpenVolumeAsync(RestoreCommand command, CancellationToken cancellationToken)

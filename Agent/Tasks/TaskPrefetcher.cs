@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Agent;
 
 /// <summary>Pulls the image of a running task's replacement when the managers ask for it (UPD-20).</summary>
-internal sealed class TaskPrefetcher(IExecutor executor, TimeProvider time)
+internal sealed class TaskPrefetcher(Func<SwarmTask> task, IExecutor executor, TimeProvider time)
 {
     private const int MaxError = 2048;
     private const int MaxAttempts = 12;
@@ -27,8 +27,9 @@ internal sealed class TaskPrefetcher(IExecutor executor, TimeProvider time)
     /// <summary>Serves requests until <paramref name="running"/> ends, so that no report of a pull comes after that of the task's end.</summary>
     /// <param name="running">The wait for the task's exit.</param>
     /// <param name="answered">The request that was reported last.</param>
-    /// <param name="report">Gets a request and its error, which is empty after a success.</param>
-    public async Task DuringAsync(Task running, Func<Timestamp?> answered, Action<ImagePrefetch, string> report)
+    /// <param name="report">Gets a request, its error or an empty text, and whether that is a refusal.</param>
+    public async Task DuringAsync(
+        Task running, Func<Timestamp?> answered, Action<ImagePrefetch, string, bool> report)
     {
         while (!running.IsCompleted)
         {
@@ -43,9 +44,9 @@ internal sealed class TaskPrefetcher(IExecutor executor, TimeProvider time)
             var pull = PullAsync(request.Pull, superseded.Token);
             await Task.WhenAny(running, _nextChange, pull);
             superseded.Cancel();
-            if (await pull is { } error && !running.IsCompleted)
+            if (await pull is { } result && !running.IsCompleted)
             {
-                report(request, error);
+                report(request, result.Error, result.IsRefusal);
             }
         }
 
@@ -53,14 +54,16 @@ internal sealed class TaskPrefetcher(IExecutor executor, TimeProvider time)
     }
 
     // Null if it was cancelled.
-    private async Task<string?> PullAsync(ContainerSpec spec, CancellationToken cancellationToken)
+    private async Task<(string Error, bool IsRefusal)?> PullAsync(
+        ContainerSpec spec, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
             try
             {
                 await executor.PrefetchAsync(spec, cancellationToken);
-                return "";
+                var refusal = await executor.CheckSuccessorAsync(task(), spec, cancellationToken);
+                return (refusal ?? "", refusal is not null);
             }
 #pragma warning disable CA1031 // No failure of a pull may end the running task.
             catch (Exception e)
@@ -68,7 +71,7 @@ internal sealed class TaskPrefetcher(IExecutor executor, TimeProvider time)
             {
                 if (!cancellationToken.IsCancellationRequested && (e is not TaskException { IsTemporary: true } || attempt == MaxAttempts))
                 {
-                    return e.Message.Length > MaxError ? e.Message[..MaxError] : e.Message;
+                    return (e.Message.Length > MaxError ? e.Message[..MaxError] : e.Message, false);
                 }
             }
 

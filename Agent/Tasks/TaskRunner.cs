@@ -35,7 +35,7 @@ internal sealed partial class TaskRunner
         var status = task.Status?.Clone() ?? new SwarmTaskStatus { State = TaskState.Assigned };
         _writer = new TaskStatusWriter(status, Publish, time);
         (_executor, _inputs, _time, _report) = (executor, inputs, time, report);
-        _prefetcher = new TaskPrefetcher(executor, time);
+        _prefetcher = new TaskPrefetcher(() => Assigned, executor, time);
         _prefetcher.Request(task.Prefetch);
     }
 

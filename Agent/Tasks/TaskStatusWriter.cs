@@ -88,6 +88,7 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
                 Timestamp = Timestamp.FromDateTimeOffset(time.GetUtcNow()),
                 PrefetchedFor = _status.PrefetchedFor,
                 PrefetchError = _status.PrefetchError,
+                RefusesSuccessor = _status.RefusesSuccessor,
                 Warnings = { _status.Warnings.Union(Warnings) },
             };
             AddNotes(status);
@@ -146,11 +147,16 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
         }
     }
 
-    public void ReportPrefetch(ImagePrefetch request, string error)
+    public void ReportPrefetch(ImagePrefetch request, string error, bool isRefusal)
     {
         lock (_lock)
         {
-            Publish(new SwarmTaskStatus(_status) { PrefetchedFor = request.RequestedAt, PrefetchError = error });
+            Publish(new SwarmTaskStatus(_status)
+            {
+                PrefetchedFor = request.RequestedAt,
+                PrefetchError = error,
+                RefusesSuccessor = isRefusal,
+            });
         }
     }
 

@@ -20,7 +20,7 @@ internal static class ServiceCommands
             List(globals), ServiceCreateCommand.Create(globals), Inspect(globals), ServiceUpdateCommand.Create(globals), ScaleCommand.Create(globals), Remove(globals), Ps(globals),
             RolloutCommands.Pause(globals), RolloutCommands.Resume(globals), RolloutCommands.Promote(globals), RolloutCommands.RollBack(globals), RolloutCommands.Revisions(globals),
             ServiceLifecycleCommands.Stop(globals), ServiceLifecycleCommands.Start(globals),
-            ServiceLifecycleCommands.Restart(globals),
+            ServiceLifecycleCommands.Restart(globals), Restoring.UpgradeDatabaseCommand.Create(globals),
             RebalanceCommand.Create(globals), ExplainCommands.Service(globals), EventsCommand.Create(globals), LogCommands.OfServices(globals),
         };
         command.Aliases.Add("svc");

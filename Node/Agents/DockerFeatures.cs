@@ -49,6 +49,7 @@ internal sealed class DockerFeatures(
         var threshold = isLocal ? options.ImageCleanupThreshold : DiskLimits.NoCleanup;
         docker.Allow(options.HostAccess);
         docker.Disks = disks;
+        docker.FilesDirectory = MemoryDirectory.Of(state.Path) ?? state.FilesDirectory;
         docker.CleanupDirectory = options.ImageCleanupDirectory;
         _images = docker.ManageImages(
             new ManagerImages(managers.Each, _time), state.WorkerDirectory, threshold, _time, _logger);

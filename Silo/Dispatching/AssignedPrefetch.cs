@@ -16,7 +16,11 @@ internal static class AssignedPrefetch
         var assigned = task.Clone();
         if (view.Find<Service>(task.ServiceId)?.Spec.Task?.Container is { } container && container.Image == request.Image)
         {
-            assigned.Prefetch.Pull = new ContainerSpec { Image = container.Image, PullPolicy = container.PullPolicy, PullOptions = container.PullOptions };
+            var pull = task.Spec.Container?.Mounts.Count > 0 ? container.Clone() : new ContainerSpec();
+            pull.Image = container.Image;
+            pull.PullPolicy = container.PullPolicy;
+            pull.PullOptions = container.PullOptions;
+            assigned.Prefetch.Pull = pull;
         }
 
         return assigned;

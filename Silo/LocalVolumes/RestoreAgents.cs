@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Restoring;
@@ -12,7 +13,7 @@ internal sealed class RestoreAgents(INodeStreams streams) : IRestoreAgents
     public async Task<RestoreReply> RunAsync(string nodeId, RestoreCommand command, CancellationToken cancellationToken)
     {
         using var stream = await streams.OpenAsync(nodeId, BackupNames.RestoreProtocol, cancellationToken);
-        await stream.SendAsync(command, cancellationToken);
+        await SendAsync(stream, command, cancellationToken);
         var reply = await ReceiveAsync(stream, cancellationToken);
         if (command.Verb != RestoreCommand.Types.Verb.Download || reply.CalculateSize() > 0)
         {
@@ -45,6 +46,23 @@ internal sealed class RestoreAgents(INodeStreams streams) : IRestoreAgents
         await accept();
         await stream.SendAsync(new Empty(), CancellationToken.None);
         await ReceiveAsync(stream, CancellationToken.None);
+    }
+
+    private static async Task SendAsync(NodeStream stream, RestoreCommand command, CancellationToken cancellationToken)
+    {
+        if (command.Upgrade is not { } upgrade)
+        {
+            await stream.SendAsync(command, cancellationToken);
+            return;
+        }
+
+        await stream.SendAsync(new RestoreCommand(command) { Upgrade = new UpgradeCommand() }, cancellationToken);
+        foreach (var frame in upgrade.ToByteArray().Chunk(NodeStream.FrameBytes))
+        {
+            await stream.WriteAsync(frame, cancellationToken);
+        }
+
+        await stream.EndDataAsync(cancellationToken);
     }
 
     /// <summary>Receives the reply, and ends the exchange.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using SwarmOrleans.Control.DatabaseUpgrades;
 using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Restic;
 using SwarmOrleans.Silo.Features;
@@ -22,6 +23,7 @@ internal static class OffsiteBackupServices
         services.AddSingleton<DumpPlanner>();
         services.AddSingleton<RestorePlanner>();
         services.AddSingleton<RestoreJobs>();
+        services.AddSingleton<UpgradeWrites>();
         services.AddSingleton<LegacyRestoreRunner>();
         services.AddSingleton<BackupVerifier>();
         services.AddSingleton<BackupWrites>();

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using SwarmOrleans.Agent.OffsiteBackups.Mirroring;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Databases;
 
 namespace SwarmOrleans.Agent.OffsiteBackups;
 
@@ -83,7 +84,7 @@ internal static partial class DataDirectories
 
     private static bool IsOfServer(string directory)
     {
-        return (Has("PG_VERSION") && Has("global")) || Has("ibdata1") || Has("WiredTiger");
+        return DatabaseKind.All.Any(kind => kind.DataFiles?.All(Has) == true);
 
         bool Has(string name) => Path.Exists(Path.Join(directory, name));
     }

@@ -51,6 +51,11 @@ internal static class RestoreReport
             return;
         }
 
+        if (plan.Upgrade is { } upgrade)
+        {
+            output.WriteLine($"Service {upgrade.ServiceName}: PostgreSQL {upgrade.Next.Major}, {ImageOf(upgrade)}.");
+        }
+
         var id = IdOf(rows[0]);
         if (rows.Exists(row => row.Progress.AsidePath.Length > 0))
         {
@@ -90,6 +95,7 @@ internal static class RestoreReport
             var content = row.Progress switch
             {
                 { Content: RestoreContent.Restored, Source: Source.SetAside } => "from before the undo",
+                { Content: RestoreContent.Restored, Source: Source.Upgrade } => "from before the upgrade",
                 { Content: RestoreContent.Restored } => "from before the restore",
                 _ => "of an unfinished restore",
             };
@@ -112,6 +118,10 @@ internal static class RestoreReport
         return first.Progress.Step switch
         {
             _ when first.Note.Length > 0 || open.Length == 0 => first.Note,
+            Step.Downloading when first.Progress.Source == Source.Upgrade =>
+                $"trying {ImageOf(first.Plan.Upgrade)} with the server's settings",
+            Step.Installing when first.Progress.Source == Source.Upgrade =>
+                $"dumping with version {first.Plan.Upgrade.Former.Major}, loading with {first.Plan.Upgrade.Next.Major}",
             Step.Downloading when rows.Exists(row => row.Snapshot is not null) => $"downloading {open}",
             Step.Installing => $"installing {open}",
             Step.Loading when rows.Exists(row => row.IsLoadStarted) => $"loading the dump of {open}",
@@ -125,6 +135,8 @@ internal static class RestoreReport
     {
         var step = row.Progress.Step switch
         {
+            Step.Downloading when row.Progress.Source == Source.Upgrade => "trying the new version",
+            Step.Installing when row.Progress.Source == Source.Upgrade => "upgrading",
             Step.Downloading => "downloading",
             Step.StoppingDependants or Step.StoppingUsers => "stopping its services",
             Step.Installing => "installing",
@@ -157,12 +169,15 @@ internal static class RestoreReport
             { Content: RestoreContent.Former, SourceNodeName.Length: > 0 } => $"unchanged on {progress.SourceNodeName}",
             { Content: RestoreContent.Former } => $"its former content is in place {place}",
             { UndoesId.Length: > 0 } => $"swapped back {place}",
+            { Source: Source.Upgrade } => $"upgraded {place}",
             { Source: Source.None } => $"starts without its data {place}",
             { Source: Source.Remainder } => $"the database's directories are replaced {place}, and other files kept",
             { LoadsDump: true, Outcome: not Outcome.Succeeded } => $"may have only a part of {restored} {place}",
             _ => $"restored {restored} {place}",
         };
     }
+
+    private static string ImageOf(DatabaseUpgrade upgrade) => $"image {upgrade.Next.Image.Split('@')[0]}";
 
     private static string IdOf(VolumeRestore row) =>
         row.Progress.GroupId[..Math.Min(ShortIdLength, row.Progress.GroupId.Length)];

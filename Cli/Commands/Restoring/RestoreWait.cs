@@ -84,6 +84,11 @@ internal sealed class RestoreWait(GlobalOptions globals, ParseResult result)
         }
 
         var subject = rows.Count == 1 ? $"the restore of volume {first.Volume}" : "the restore";
+        if (first.Progress?.Source == RestoreProgress.Types.Source.Upgrade)
+        {
+            subject = $"the upgrade of {first.Plan!.Upgrade.ServiceName}";
+        }
+
         throw new CommandException(first.Error.Length == 0
             ? $"{subject} is complete, but {startError}"
             : $"{subject} failed: {first.Error}{(startError.Length > 0 ? "; " : "")}{startError}");
@@ -99,7 +104,8 @@ internal sealed class RestoreWait(GlobalOptions globals, ParseResult result)
         var wait = new BackgroundWait(globals, result);
         var request = new GetVolumeRestoreRequest { Id = first.Id };
         var rows = new List<VolumeRestore>();
-        var advice = "the restore continues in the background. "
+        var work = first.Progress?.Source == RestoreProgress.Types.Source.Upgrade ? "upgrade" : "restore";
+        var advice = $"the {work} continues in the background. "
             + $"Check it with \"swarmctl backup ls\", or run \"swarmctl volume cancel {first.Volume}\"";
         await wait.RunAsync(HasEndedAsync, advice, cancellationToken);
         return rows;

@@ -238,6 +238,9 @@ public static class NodeCapabilities
     /// <summary>Managers put the target's former data back after a move has failed.</summary>
     public static NodeCapability ReversibleMoves { get; } = new("reversible-moves", "moves that keep replaced data");
 
+    /// <summary>Managers and the agent upgrade PostgreSQL, and keep a server whose successor cannot work.</summary>
+    public static NodeCapability DatabaseUpgrades { get; } = new("database-upgrades", "database upgrades");
+
     /// <summary>Managers remove the images that deployments have pushed. Until all of them do, those stay.</summary>
     public static NodeCapability ImageExpiry { get; } = new("image-expiry", "the expiry of images");
 
@@ -283,6 +286,7 @@ public static class NodeCapabilities
         Notifications,
         OffsiteBackups,
         Restores,
+        DatabaseUpgrades,
         BackupChecks,
         BackupPresets,
         DumpContents,

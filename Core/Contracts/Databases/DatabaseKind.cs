@@ -14,6 +14,7 @@ internal sealed partial class DatabaseKind
         ImageVariables = [PostgresData],
         DataFlags = ["-D", "--pgdata", "data_directory"],
         DataVariable = PostgresData,
+        DataFiles = ["PG_VERSION", "global"],
         Home = "/var/lib/postgresql",
     };
 
@@ -24,6 +25,7 @@ internal sealed partial class DatabaseKind
         Images = ["mysql", "mariadb", "mysql-server", "percona", "percona-server"],
         ImageVariables = ["MARIADB_VERSION", "MYSQL_MAJOR"],
         DataFlags = ["--datadir", "-h"],
+        DataFiles = ["ibdata1"],
         Home = "/var/lib/mysql",
     };
 
@@ -33,6 +35,7 @@ internal sealed partial class DatabaseKind
         Images = ["mongo", "mongodb-community-server"],
         ImageVariables = ["MONGO_VERSION"],
         DataFlags = ["--dbpath"],
+        DataFiles = ["WiredTiger"],
         Home = "/data/db",
     };
 
@@ -58,6 +61,9 @@ internal sealed partial class DatabaseKind
     public required string[] DataFlags { get; init; }
 
     public string? DataVariable { get; init; }
+
+    /// <summary>Its data directory has all of these; null if it has no directory of its own.</summary>
+    public string[]? DataFiles { get; init; }
 
     /// <summary>The official image has its data here or below; null if other programs use that path too.</summary>
     public string? Home { get; init; }

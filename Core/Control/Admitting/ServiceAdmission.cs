@@ -46,6 +46,7 @@ internal static class ServiceAdmission
         MigrationRules.AwaitRunning,
         MigrationRules.WarnOfRestoredData,
         Restoring.RunHolds.RefuseNewJobs,
+        DatabaseUpgrades.UpgradeRules.Apply,
         WorkingTaskRules.RequireRestartable,
         WorkingTaskRules.WarnOfWait,
         RolledBackScaleRule.Apply,

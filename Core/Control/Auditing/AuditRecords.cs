@@ -65,6 +65,7 @@ public static class AuditRecords
             LocalVolumeRequest r => $"volume {r.Volume}",
             StartRestoreRequest r => (r.Project.Length > 0 ? $"stack {r.Project}" : $"node {r.LostNodeId}")
                 + (r.DryRun ? " (dry run)" : ""),
+            UpgradeDatabaseRequest r => Name(view, ObjectKind.Service, r.ServiceId),
             NamedRestoreRequest r => $"restore {r.Name}",
             RestoreFromBackupRequest r => $"volume {r.Volume}",
             EnableBackupsRequest or DisableBackupsRequest or RunBackupsRequest or VerifyBackupRequest => "backups",

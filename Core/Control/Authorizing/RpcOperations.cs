@@ -48,7 +48,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "Locking", "Unlock"),
         (Operation.Write, Ours + "Stacks", "BeginDeployment DeployStack RemoveStack"),
         (Operation.Write, Ours + "ReleaseControl", "RollBackStack"),
-        (Operation.Write, Ours + "RestoreControl", "StartRestore UndoRestore DiscardSetAside"),
+        (Operation.Write, Ours + "RestoreControl", "StartRestore UndoRestore DiscardSetAside UpgradeDatabase"),
         (Operation.Write, Ours + "ServiceLifecycle", "StopService StartService StartServices RestartService"),
         (Operation.Write, Ours + "ProjectDirectories", "LocateDirectory"),
         (Operation.Write, Ours + "SeededVolumes", "ListSeededFiles ReseedVolume"),

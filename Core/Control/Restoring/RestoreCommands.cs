@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.DatabaseUpgrades;
 using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Store;
 using Outcome = SwarmOrleans.Contracts.RestoreProgress.Types.Outcome;
@@ -22,6 +23,8 @@ public static class RestoreCommands
 
         return progress.Step switch
         {
+            Step.Downloading or Step.Installing when progress.Source == Source.Upgrade =>
+                UpgradeCommands.DueFor(view, row),
             Step.Downloading when row.Bind is not null && !IsNextDownload(view, row) => null,
             Step.Downloading when progress.Source is Source.Snapshot or Source.Remainder =>
                 Of(view, row, Verb.Download),
@@ -57,6 +60,7 @@ public static class RestoreCommands
             Layout = row.Progress.Layout,
             Backup = BackupCommandOf(view, row, verb),
             KeepsOnly = KeptBy(view, row),
+            Upgrade = row.Progress.Source == Source.Upgrade && row.Plan is not null ? new UpgradeCommand() : null,
             KeepsEmpty = verb == Verb.Finish && IsPartOfWayBack(view, row),
         };
     }
@@ -68,6 +72,7 @@ public static class RestoreCommands
         var progress = next.Progress;
         progress.IsStepDone = true;
         progress.RevertError = "";
+        UpgradeCommands.Complete(next.Plan?.Upgrade, reply);
         if (progress.Step is Step.Installing or Step.Reverting)
         {
             progress.Identity = reply.Identity;

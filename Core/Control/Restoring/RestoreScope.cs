@@ -63,6 +63,11 @@ internal sealed class RestoreScope
         var all = _services.SelectMany(MigrationsOf).DistinctBy(service => service.Id).ToList();
         var migrations = all.FindAll(service => DataOf(service, _written).Count > 0);
         var undone = migrations.FindAll(service => UndoneMigrations.Lacks(_view, service, DataTimeOf(service)));
+        if (rows[0].Progress.Source == RestoreProgress.Types.Source.Upgrade)
+        {
+            // An upgrade keeps all that has been written.
+            undone = migrations.FindAll(service => UndoneMigrations.IsDue(_view, service));
+        }
 
         // What an earlier restore has left stopped stays so while the reason lasts.
         var due = all.Except(migrations).Where(service => UndoneMigrations.IsDue(_view, service)).Concat(undone);
@@ -71,6 +76,10 @@ internal sealed class RestoreScope
         var loaders = WithDependencies(_written.Select(row => RestoreFacts.LoaderOf(_view, row)).OfType<Service>());
         var held = HeldBy(plan.IsProject);
         held.UnionWith(DependantsOf(plan.IsProject ? migrations : []));
+        if (_view.Find<Service>(plan.Upgrade?.ServiceId ?? "") is { } upgraded)
+        {
+            held.UnionWith(DependantsOf([upgraded]).Append(upgraded.Id));
+        }
 
         // A container keeps the deleted source that it has mounted until it starts again.
         var filled = rows.Where(row => row.IsReadOnly() && row.Progress.Content == RestoreContent.Restored);

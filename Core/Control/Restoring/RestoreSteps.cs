@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.DatabaseUpgrades;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
 using Outcome = SwarmOrleans.Contracts.RestoreProgress.Types.Outcome;
@@ -32,7 +33,7 @@ public static class RestoreSteps
         {
             Fail(draft, Outcome.Failed, $"node {lost.TargetNodeName} is down");
         }
-        else if (Advance(draft, waited) is { } error)
+        else if ((UpgradeSwitch.ConflictOf(draft) ?? Advance(draft, waited)) is { } error)
         {
             Fail(draft, Outcome.Failed, error);
         }
@@ -192,6 +193,7 @@ public static class RestoreSteps
 
         RestorePins.Keep(draft, draft.Plan.Pins);
         UndoneMigrations.Mark(draft);
+        UpgradeSwitch.Apply(draft);
         Start(draft);
     }
 

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.DatabaseUpgrades;
 using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Store;
@@ -69,6 +70,7 @@ internal static class RestoreUndos
                 + "--partial swaps back the rest, which leaves data of two instants");
         }
 
+        UpgradeUndos.Complete(view, group, plan);
         RestoreRows.Group(view, rows, plan, now);
         return rows;
 

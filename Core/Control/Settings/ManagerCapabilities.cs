@@ -95,6 +95,8 @@ public static class ManagerCapabilities
         : capability == NodeCapabilities.BackupChecks && OffsiteBackups.BackupHealth.NeedsCapableManagers(view)
             ? "the swarm"
         : capability == NodeCapabilities.ReversibleMoves && MoveSwaps.Open(view).Any() ? "a volume move"
+        : capability == NodeCapabilities.DatabaseUpgrades && DatabaseUpgrades.ServerVersions.KeptSpecs(view).Any()
+            ? "the swarm"
         : capability == NodeCapabilities.History && view.Cluster?.Spec?.LogRetention is not null ? "the swarm"
         : capability == NodeCapabilities.TelemetryExport && view.Cluster?.Spec?.Telemetry is not null ? "the swarm"
         : capability == NodeCapabilities.LogLimit && view.Cluster?.Spec is { DisableLogLimit: true } ? "the swarm"

@@ -16,7 +16,15 @@ internal sealed class PrefetchStep(Workspace work, UpdateConfig config)
     {
         foreach (var task in work.Tasks)
         {
-            if (task.Prefetch is { } request && task.IsWanted() && (request.Image != work.Service.Spec.Task?.Container?.Image || !work.IsDirty(task)))
+            if (task.Prefetch is not { } request || !task.IsWanted())
+            {
+                continue;
+            }
+
+            // The answer about a database holds for one spec only.
+            var isOfOtherSpec = work.Progress.Update?.SpecVersion != work.SpecVersion
+                && DatabaseSuccessors.NeedsCheck(work, task);
+            if (request.Image != work.Service.Spec.Task?.Container?.Image || !work.IsDirty(task) || isOfOtherSpec)
             {
                 work.Edit(task).Prefetch = null;
             }
@@ -66,11 +74,19 @@ internal sealed class PrefetchStep(Workspace work, UpdateConfig config)
     private bool MayChangeImage(SwarmTask task) => task.Spec.Container?.Image != Next.Container.Image
         || (task.Spec.ForceUpdate != Next.ForceUpdate && Next.Container.PullPolicy != ContainerSpec.Types.PullPolicy.Missing && ImageReference.TryParse(Next.Container.Image)?.IsPinned == false);
 
-    private SwarmTask? TaskToProtect(SlotView slot) =>
-        config.Order != UpdateConfig.Types.UpdateOrder.StartFirst && Next?.Container is { PullPolicy: not ContainerSpec.Types.PullPolicy.Never }
-        && slot.Updatable is [var only] && work.Find(only.Id) is { } task && IsRunning(task) && MayChangeImage(task)
-            ? task
-            : null;
+    private SwarmTask? TaskToProtect(SlotView slot)
+    {
+        var task = slot.Updatable is [var only] ? work.Find(only.Id) : null;
+        if (Next?.Container is null || task is null || !IsRunning(task))
+        {
+            return null;
+        }
+
+        var pullsFirst = config.Order != UpdateConfig.Types.UpdateOrder.StartFirst
+            && Next.Container.PullPolicy != ContainerSpec.Types.PullPolicy.Never
+            && MayChangeImage(task);
+        return pullsFirst || DatabaseSuccessors.NeedsCheck(work, task) ? task : null;
+    }
 
     private Prefetch Follow(SwarmTask task, Node node)
     {
@@ -91,6 +107,10 @@ internal sealed class PrefetchStep(Workspace work, UpdateConfig config)
             }
 
             error = $"image {request.Image} was not pulled within the progress deadline";
+        }
+        else if (task.Status.RefusesSuccessor)
+        {
+            return new Prefetch(PrefetchState.Refused, task.Id, Error: error);
         }
 
         // A forced update is also how users rebalance, so its tasks prefer no node.
@@ -120,6 +140,9 @@ internal enum PrefetchState
 
     /// <summary>No node can run the image, so no slot can be updated.</summary>
     Unrunnable,
+
+    /// <summary>The replacement could not open the task's database.</summary>
+    Refused,
 }
 
 /// <summary>The progress of a slot's pull.</summary>

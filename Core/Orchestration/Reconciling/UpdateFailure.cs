@@ -21,6 +21,22 @@ internal static class UpdateFailure
         }
     }
 
+    /// <summary>
+    /// Returns to the spec of a database server, whatever the failure action: under a paused update, its next crash
+    /// would bring the successor that cannot open its data (UPD-30).
+    /// </summary>
+    public static void KeepServer(Workspace work, ProgressIndex<SlotKey, Slot> slots, Slot refused)
+    {
+        work.Progress.RefusedSpec = work.Service.Spec;
+        NoteFailure(work, refused);
+        PrefetchStep.DropAll(work);
+        var target = DatabaseSuccessors.SpecOf(work, work.Find(refused.TaskId)!);
+        if (TryRollBack(work, target, CauseOf(refused)) is { } obstacle)
+        {
+            Pause(work, slots, refused, obstacle);
+        }
+    }
+
     /// <summary>The new tasks run, and fail their requests (REL-14).</summary>
     public static void ActOnRequests(Workspace work, ProgressIndex<SlotKey, Slot> slots, UpdateConfig config)
     {
@@ -83,7 +99,12 @@ internal static class UpdateFailure
             return $"; {SlowStarts.DescribeChoices(upgrading, "resume the update", $"service rollback {name}")}";
         }
 
-        if (RollbackTarget.Of(work.Service, work.Progress) is not { } target)
+        return TryRollBack(work, RollbackTarget.Of(work.Service, work.Progress), cause);
+    }
+
+    private static string? TryRollBack(Workspace work, RollbackTarget? target, string cause)
+    {
+        if (target is null)
         {
             return "; there is no previous spec to roll back to";
         }

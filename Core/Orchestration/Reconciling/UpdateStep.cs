@@ -16,6 +16,7 @@ internal sealed class UpdateStep
     private readonly ProgressIndex<SlotKey, Slot> _slots;
     private readonly ReplacementCheck _replacements;
     private PlacementWait? _wait;
+    private bool _isRefused;
 
     private UpdateStep(Workspace work, UpdateRun run)
     {
@@ -105,6 +106,12 @@ internal sealed class UpdateStep
         FreeCapacity();
         while (Advance(dirty) is { } pull)
         {
+            if (_isRefused)
+            {
+                UpdateFailure.KeepServer(_work, _slots, pull.Slot);
+                return;
+            }
+
             if ((pull.IsFinal ? pull.Slot : UpdateWatch.FailureToActOn(_run, _slots, _config)) is { } unpulled)
             {
                 _wait = null;
@@ -177,6 +184,11 @@ internal sealed class UpdateStep
             {
                 var failed = new Slot { Slot_ = slot.Key.Slot, NodeId = slot.Key.NodeId, TaskId = pull.TaskId, SettledAt = _work.Timestamp, Failed = true, PullError = pull.Error };
                 failure = (_slots.Put(failed), pull.State == PrefetchState.Unrunnable);
+                _isRefused = pull.State == PrefetchState.Refused;
+                if (_isRefused)
+                {
+                    break;
+                }
             }
         }
 

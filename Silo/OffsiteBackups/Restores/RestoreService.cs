@@ -1,13 +1,15 @@
 using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control;
+using SwarmOrleans.Control.DatabaseUpgrades;
 using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.OffsiteBackups;
 
 /// <summary>Restores of projects and nodes, and what they set aside, over gRPC.</summary>
-internal sealed class RestoreService(ISwarmStore store, RestorePlanner planner, RestoreWrites writes)
+internal sealed class RestoreService(
+    ISwarmStore store, RestorePlanner planner, RestoreWrites writes, UpgradeWrites upgrades)
     : RestoreControl.RestoreControlBase
 {
     public override Task<VolumeRestoreList> StartRestore(StartRestoreRequest request, ServerCallContext context) =>
@@ -21,6 +23,10 @@ internal sealed class RestoreService(ISwarmStore store, RestorePlanner planner, 
 
     public override Task<VolumeRestoreList> GetRestore(GetVolumeRestoreRequest request, ServerCallContext context) =>
         AnswerAsync(() => FindAsync(request.Id, context.CancellationToken));
+
+    public override Task<VolumeRestoreList> UpgradeDatabase(
+        UpgradeDatabaseRequest request, ServerCallContext context) =>
+        AnswerAsync(() => upgrades.BeginAsync(request, context.CancellationToken));
 
     private static Task<VolumeRestoreList> AnswerAsync(Func<Task<List<VolumeRestore>>> call) =>
         BackupControlService.AnswerAsync(async () => new VolumeRestoreList { Volumes = { await call() } });

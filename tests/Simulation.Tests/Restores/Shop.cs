@@ -36,6 +36,8 @@ internal sealed class Shop(SimWorld world)
 
     public string FilesMode { get; set; } = "pause";
 
+    public Action<ServiceSpec>? EditDatabase { get; set; }
+
     /// <summary>Of the claimed copies.</summary>
     public int[] Contents => [.. Volumes.Select(v => world.LocalVolumes.Content.GetValueOrDefault((NodeOf(v), v)))];
 
@@ -78,9 +80,14 @@ internal sealed class Shop(SimWorld world)
 
     public async Task DeployAsync(int version)
     {
+        await BeginDeploymentAsync(version);
+        await UntilReleasedAsync();
+    }
+
+    public async Task BeginDeploymentAsync(int version)
+    {
         var request = new DeployStackRequest { Name = Name, Services = { SpecsOf(version) } };
         await new StackDeployments(Manager.Store, world.Ids, Manager.Clock).DeployAsync(request, default);
-        await UntilReleasedAsync();
     }
 
     /// <summary>Deploys another project on the database's node. Its service and its volume have its name.</summary>
@@ -205,6 +212,7 @@ internal sealed class Shop(SimWorld world)
         database.Annotations.Labels[BackupNames.ModeLabel] = "command";
         database.Annotations.Labels[BackupNames.CommandLabel] = "dump";
         database.Annotations.Labels[BackupNames.RestoreCommandLabel] = "load";
+        EditDatabase?.Invoke(database);
         var migration = SpecOf("migrate", $"{Behaviour.Working}:{version}", "w01");
         migration.DependsOn.Add(new ServiceDependency { Service = "db" });
         if (MigrationIsJob)

@@ -100,7 +100,8 @@ internal sealed class SimBackupAgents(SimWorld world) : IBackupAgents, IRestoreA
             await LoadAsync(nodeId, command);
         }
 
-        return await swap.RunAsync(CancellationToken.None);
+        var upgrade = await SimUpgrades.ServeAsync(world, nodeId, command, swap);
+        return new RestoreReply(await swap.RunAsync(CancellationToken.None)) { Upgrade = upgrade };
     }
 
     private async Task LoadAsync(string nodeId, RestoreCommand command)

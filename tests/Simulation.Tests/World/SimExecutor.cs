@@ -40,6 +40,15 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
     public Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken) =>
         PullAsync(Behaviour.Of(spec.Image), cancellationToken);
 
+    // An image with the tag pg18 opens only the data of another with that tag.
+    public Task<string?> CheckSuccessorAsync(
+        SwarmTask task, ContainerSpec successor, CancellationToken cancellationToken)
+    {
+        var differs = (task.Spec.Container.Image == Restores.UpgradeFaults.NewImage)
+            != (successor.Image == Restores.UpgradeFaults.NewImage);
+        return Task.FromResult(differs ? "it cannot open the data" : null);
+    }
+
     public ITaskController CreateController(SwarmTask task, TaskFiles files)
     {
         Router?.Join(task);

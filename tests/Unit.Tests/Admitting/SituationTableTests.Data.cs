@@ -17,6 +17,7 @@ public sealed partial class SituationTableTests
             Fronts = [FrontEnd.Compose, FrontEnd.Service, FrontEnd.Console, FrontEnd.DockerApi, FrontEnd.Sdk],
         },
         ["rollback onto newer data"] = new(t => t.NewerDataAsync(), Warned, Silent) { Fronts = WithFiles },
+        ["database that is being upgraded"] = new(t => t.UpgradingAsync(), Refused, Silent),
         ["twin on a volume"] = new(t => t.TwinAsync(), Warned, Silent),
         ["volume with other options"] = new(t => t.OtherOptionsAsync(), Warned, Silent),
         ["task that leaves its data"] = new(t => t.LeavesDataAsync(), Warned, Silent),
@@ -76,6 +77,21 @@ public sealed partial class SituationTableTests
         var web = new Edit { Image = _isHarmful ? "good:2" : "good:1", Megabytes = 20 };
         await DeployAsync(web, new Edit("other") { Image = "missing:2" });
         return await AskAsync(new() { RollsBack = true }, "earlier version cannot read");
+    }
+
+    private async Task<string> UpgradingAsync()
+    {
+        await DeployAsync(new Edit { Keys = Volume });
+        var serviceId = _isHarmful ? Swarm.Serving("web")[0].ServiceId : "other";
+        Create(new VolumeRestore
+        {
+            Id = "upgrade",
+            Volume = "shop_data",
+            TargetNodeId = "a",
+            Progress = new RestoreProgress { GroupId = "upgrade" },
+            Plan = new RestorePlan { Upgrade = new() { ServiceId = serviceId, Former = new(), Next = new() } },
+        });
+        return await AskAsync(new() { Image = "good:2" }, "is changing its version");
     }
 
     private async Task<string> TwinAsync()

@@ -1,0 +1,94 @@
+using SwarmOrleans.Compose.Stacks;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Databases;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.DatabaseUpgrades;
+
+/// <summary>Reads and writes the part of a spec that has to fit a database's files. Pure.</summary>
+internal static class ServerVersions
+{
+    private const string DataPrefix = $"{DatabaseKind.PostgresData}=";
+
+    public static Mount? MountOf(ServiceSpec? spec, DatabaseUpgrade upgrade) =>
+        spec?.Task?.Container?.Mounts.FirstOrDefault(mount => mount.Source == upgrade.MountSource);
+
+    public static ServerVersion Of(ServiceSpec spec, Mount data, uint major) => new()
+    {
+        Image = spec.Task.Container.Image,
+        PullPolicy = spec.Task.Container.PullPolicy,
+        ImageLabel = spec.Annotations.Labels.GetValueOrDefault(StackNames.ImageLabel, ""),
+        Platforms = { spec.Task.Placement?.Platforms.Clone() ?? [] },
+        DataVariable = DatabaseSpecs.DataVariableOf(spec.Task.Container) ?? "",
+        MountTarget = data.Target,
+        Major = major,
+    };
+
+    /// <summary>Gives a spec that is not frozen the upgrade's next version, if it mounts the data.</summary>
+    public static void Apply(StoreView view, ServiceSpec? spec, DatabaseUpgrade upgrade)
+    {
+        if (spec is null || MountOf(spec, upgrade) is not { } mount)
+        {
+            return;
+        }
+
+        var next = upgrade.Next;
+        var container = spec.Task.Container;
+        var refused = view.Find<ServiceProgress>(upgrade.ServiceId)?.RefusedSpec;
+        var wanted = new ContainerSpec { Image = next.Image };
+        var own = refused?.Task.Container.Image == next.Image ? CredentialScope.Inherited(refused, wanted) : null;
+        container.PullOptions = own ?? CredentialScope.Inherited(spec, wanted);
+        container.Image = next.Image;
+        container.PullPolicy = next.PullPolicy;
+        mount.Target = next.MountTarget;
+        SetDataVariable(container, next.DataVariable);
+        spec.Task.Placement?.Platforms.Clear();
+        if (next.Platforms.Count > 0)
+        {
+            (spec.Task.Placement ??= new Placement()).Platforms.AddRange(next.Platforms.Clone());
+        }
+
+        if (next.ImageLabel.Length > 0)
+        {
+            spec.Annotations.Labels[StackNames.ImageLabel] = next.ImageLabel;
+        }
+
+        if (spec.Task.Project is not null)
+        {
+            AnonymousVolumes.SetImageTargets(spec.Task, AnonymousVolumes.ImageTargetsOf(container));
+        }
+    }
+
+    /// <summary>The images that an upgrade or its undo still needs, as specs of its service.</summary>
+    public static IEnumerable<ServiceSpec> KeptSpecs(StoreView view) =>
+        from row in view.All<VolumeRestore>()
+        let upgrade = row.Plan?.Upgrade
+        where upgrade is not null && (Restoring.RestoreFacts.IsInProgress(row) || row.Progress.AsidePath.Length > 0)
+        from version in new[] { upgrade.Former, upgrade.Next }
+        select new ServiceSpec
+        {
+            Annotations = view.FindByName<Service>(upgrade.ServiceName)?.Spec.Annotations
+                ?? new Annotations { Name = upgrade.ServiceName },
+            Task = new TaskSpec { Container = new ContainerSpec { Image = version.Image } },
+        };
+
+    private static void SetDataVariable(ContainerSpec container, string value)
+    {
+        if ((DatabaseSpecs.DataVariableOf(container) ?? "") == value)
+        {
+            return;
+        }
+
+        foreach (var old in container.Env.Where(v => v.StartsWith(DataPrefix, StringComparison.Ordinal)).ToList())
+        {
+            container.Env.Remove(old);
+        }
+
+        // A deployment sorts the variables, and would replace the task for another order.
+        if (value.Length > 0)
+        {
+            var index = container.Env.TakeWhile(other => string.CompareOrdinal(other, DataPrefix) < 0).Count();
+            container.Env.Insert(index, DataPrefix + value);
+        }
+    }
+}
