@@ -4,6 +4,7 @@ using System.Text;
 using Google.Protobuf;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Templates;
+using Path = System.IO.Path;
 
 namespace SwarmOrleans.Agent;
 

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Templates;
+using Path = System.IO.Path;
 
 namespace SwarmOrleans.Agent;
 

@@ -40,7 +40,7 @@ internal static class ServerVersions
         container.PullOptions = own ?? CredentialScope.Inherited(spec, wanted);
         container.Image = next.Image;
         container.PullPolicy = next.PullPolicy;
-        mount.Target = next.MountTarget;
+        Move(spec, mount, next.MountTarget);
         SetDataVariable(container, next.DataVariable);
         spec.Task.Placement?.Platforms.Clear();
         if (next.Platforms.Count > 0)
@@ -71,6 +71,23 @@ internal static class ServerVersions
                 ?? new Annotations { Name = upgrade.ServiceName },
             Task = new TaskSpec { Container = new ContainerSpec { Image = version.Image } },
         };
+
+    // The backup label may name the mount by its path.
+    private static void Move(ServiceSpec spec, Mount mount, string target)
+    {
+        var labels = spec.Annotations.Labels;
+        if (mount.Target != target && labels.TryGetValue(BackupNames.ModeLabel, out var modes))
+        {
+            labels[BackupNames.ModeLabel] = string.Join(',', modes.Split(',').Select(Moved));
+        }
+
+        mount.Target = target;
+
+        string Moved(string entry) => entry.Split('=', StringSplitOptions.TrimEntries) is [var key, var mode]
+            && LocalMounts.Normalize(key) == LocalMounts.Normalize(mount.Target)
+                ? $"{target}={mode}"
+                : entry;
+    }
 
     private static void SetDataVariable(ContainerSpec container, string value)
     {

@@ -44,6 +44,6 @@ internal static class UpgradeRules
     }
 
     private static bool IsCrossed(Proposal proposal, VolumeRestore row) => proposal.RollbackTo is { } release
-        ? row.Progress.Projects.Contains(release.Stack) && release.StartedAt < row.Progress.EndedAt
+        ? row.Progress.Projects.Contains(release.Stack) && release.StartedAt.Seconds <= row.Progress.EndedAt.Seconds
         : proposal.Services.Any(service => service.Name == row.Plan.Upgrade.ServiceName);
 }

@@ -57,6 +57,12 @@ internal static class UpgradeSwitch
                 $"From now on, its file needs PostgreSQL {upgrade.Next.Major} and the mount at "
                 + $"{upgrade.Next.MountTarget}. Deploy it to apply any other change.");
         }
+
+        if (view.Find<BackupTarget>(BackupTarget.RowId) is not null)
+        {
+            draft.Plan.NextSteps.Add(
+                $"Its backups so far are of version {upgrade.Former.Major}; make one with \"swarmctl backup run\".");
+        }
     }
 
     // A rollback of the application must not bring back a version that cannot open the data.

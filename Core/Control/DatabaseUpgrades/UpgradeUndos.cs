@@ -50,6 +50,22 @@ internal static class UpgradeUndos
             + $"all that was written since, which is set aside with the data of version {plan.Upgrade.Former.Major}");
     }
 
+    /// <summary>Warns of a restore of files that the present version cannot open. A dump has its own check.</summary>
+    public static void WarnOfOtherVersion(StoreView view, VolumeRestore row, RestorePlan plan)
+    {
+        var later = SwitchesIn(view)
+            .Where(other => other.Volume == row.Volume)
+            .Where(other => other.Progress.EndedAt?.Seconds > row.Snapshot.Time?.Seconds)
+            .Select(other => other.Plan.Upgrade)
+            .ToList();
+        if (later is [var first, ..] && first.Former.Major != later[^1].Next.Major)
+        {
+            plan.Warnings.Add(
+                $"backup {BackupNames.ShortId(row.Snapshot)} has the files of PostgreSQL {first.Former.Major}, which "
+                + $"{first.ServiceName} cannot open; deploy that version with the mount at {first.Former.MountTarget}");
+        }
+    }
+
     /// <summary>The first rows of the upgrades and undos that have succeeded, oldest first.</summary>
     public static IEnumerable<VolumeRestore> SwitchesIn(StoreView view) => view.All<VolumeRestore>()
         .Where(row => row is { Plan.Upgrade: not null, Progress.HasSwitched: true })

@@ -109,6 +109,7 @@ public static class RestoreRows
         row.Progress.RestoredTime = snapshot.Time;
         if (snapshot.Mode != BackupMode.Command || row.IsReadOnly())
         {
+            DatabaseUpgrades.UpgradeUndos.WarnOfOtherVersion(view, row, plan);
             return;
         }
 

@@ -13,6 +13,7 @@ public sealed class PostgresUpgradeTests : BackupLabTest
     private const string Home = "/var/lib/postgresql";
     private const string Data = $"{Home}/data";
     private const string Upgrade = "swarmctl service upgrade-database shop_db";
+    private const string Update = "swarmctl service update shop_db --detach=false --image";
     private const string Up = "cd shop; swarmctl compose up --no-push-local --pull never";
 
     // No upgrade stops the writer. It is a superuser, and uses both the network and a shared socket.
@@ -63,7 +64,7 @@ public sealed class PostgresUpgradeTests : BackupLabTest
         await Host.WriteAsync("shop/db/Dockerfile", "FROM postgres:18\nENV BUILT=here\n");
         await WriteProjectAsync("build: db", Home);
         Assert.Contains(Upgrade, await FailsAsync(Host, $"{Up} --build"));
-        await TryAsync(Host, "swarmctl status");
+        Assert.Contains(Upgrade, await FailsAsync(Host, "swarmctl status"));
         await AssertRefusalsAsync();
         Assert.Equal(server, await Host.Engine.ContainersAsync("shop_db"));
 
@@ -71,7 +72,7 @@ public sealed class PostgresUpgradeTests : BackupLabTest
         await AssertServesAsync(18);
         Assert.Equal("7MB\n77", await SqlAsync("show work_mem; show max_connections"));
         Assert.Contains("rejects connection", await InsideAsync("psql -h 127.0.0.1 -U intruder 2>&1 || true"));
-        await TryAsync(Host, "swarmctl status; swarmctl backup ls");
+        Assert.Contains("from before the upgrade", await CtlAsync("backup ls"));
         server = await Host.Engine.ContainersAsync("shop_db");
         await RunAsync(Host, Up);
         Assert.Contains("stays on PostgreSQL 18", await CtlAsync("stack rollback shop 1"));
@@ -132,7 +133,7 @@ public sealed class PostgresUpgradeTests : BackupLabTest
         await StartHostAsync();
         await RunAsync(Host, $"""
             mkdir -p pg; echo kept > pg/upload; docker volume create more; chmod 777 {DataOf("more")}
-            swarmctl service create --name shop_db --image postgres:15 --pull never --wait \
+            swarmctl service create --name shop_db --image postgres:15 --pull-policy never --detach=false \
               --env POSTGRES_PASSWORD=secret --env PGDATA={Data}/pgdata --env POSTGRES_INITDB_ARGS=--waldir=/more/wal \
               --mount type=bind,src=$PWD/pg,dst={Data} --mount type=volume,src=more,dst=/more
             """);
@@ -141,7 +142,7 @@ public sealed class PostgresUpgradeTests : BackupLabTest
         await SqlAsync("create tablespace space location '/more/space'");
         await SqlAsync("create unlogged table far tablespace space as select 42");
         await SqlAsync("create view outdated as select checkpoints_timed from pg_stat_bgwriter");
-        Assert.Contains(Upgrade, await FailsAsync(Host, "swarmctl service update shop_db --image postgres:18 --wait"));
+        Assert.Contains(Upgrade, await FailsAsync(Host, $"{Update} postgres:18"));
 
         Assert.Contains("checkpoints_timed", await FailsAsync(Host, Upgrade));
         await SqlAsync("drop view outdated");
@@ -155,7 +156,7 @@ public sealed class PostgresUpgradeTests : BackupLabTest
         // This image takes care of the old data itself.
         await Host.WriteAsync("own/start", "mv $PGDATA $PGDATA.0; rm -r /more/wal; exec docker-entrypoint.sh postgres");
         await Host.WriteAsync("own/Dockerfile", "FROM postgres:18\nCOPY start /\nENTRYPOINT [\"sh\", \"/start\"]\n");
-        await RunAsync(Host, "docker build -qt own own; swarmctl service update shop_db --image own --wait");
+        await RunAsync(Host, $"docker build -qt own own; {Update} own");
         await UntilListeningAsync(Host);
         Assert.StartsWith("18", await SqlAsync("show server_version"));
     }

@@ -47,6 +47,8 @@ internal sealed class UpgradeFaults(int seed)
     private void Configure(ServiceSpec spec)
     {
         spec.Annotations.Labels[BackupNames.ModeLabel] = "off";
+        spec.Annotations.Labels.Remove(BackupNames.CommandLabel);
+        spec.Annotations.Labels.Remove(BackupNames.RestoreCommandLabel);
         spec.Task.Container.Args.Add("postgres");
         spec.Task.Container.Mounts.Add(new Mount { Type = Mount.Types.Type.Volume, Source = "wal", Target = "/wal" });
         spec.Update = new UpdateConfig
