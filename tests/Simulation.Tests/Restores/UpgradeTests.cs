@@ -6,5 +6,5 @@ public sealed class UpgradeTests
 {
     [Fact]
     public void Upgrades_WithAFaultAtEachStep_KeepEveryRow_AndTheImageThatFitsTheData() =>
-        new Campaign("database-upgrades", seed => new UpgradeFaults(seed).Run()).Run("0-13");
+        new Campaign("upgrades", seed => new UpgradeFaults(seed).Run()).Run("0-13");
 }
