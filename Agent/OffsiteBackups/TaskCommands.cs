@@ -289,7 +289,7 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
         }
     }
 
-    private ContainerShell ShellOf(BackupCommand command)
+    public ContainerShell ShellOf(BackupCommand command)
     {
         if (string.IsNullOrWhiteSpace(command.Command) || command.TaskId.Length == 0)
         {

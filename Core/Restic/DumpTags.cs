@@ -23,7 +23,8 @@ internal static class DumpTags
         return TagOf("server", contents.Preset, contents.ServerVersion)
             + string.Concat(extensions.Select(parts => TagOf("extension", parts[0], parts[^1])))
             + string.Concat(contents.Directories.Select(directory => TagOf("data", directory.Mount, directory.Path)))
-            + string.Concat(contents.Omitted.Select(name => TagOf("omits", "", name)));
+            + string.Concat(contents.Omitted.Select(name => TagOf("omits", "", name)))
+            + string.Concat(contents.Rounded.Select(name => TagOf("rounds", "", name)));
     }
 
     public static string OfFiles(Upload? files) =>
@@ -79,6 +80,9 @@ internal static class DumpTags
                 break;
             case "omits":
                 contents.Omitted.Add(second);
+                break;
+            case "rounds":
+                contents.Rounded.Add(second);
                 break;
             case "files" when long.TryParse(second, CultureInfo.InvariantCulture, out var bytes):
                 contents.FilesId = first;

@@ -86,8 +86,10 @@ internal sealed class BackupVerifier(
             ? await AskAgentAsync(attempt, load, cancellationToken)
             : null;
         cancellationToken.ThrowIfCancellationRequested();
+        var requestsBackup = loadError?.Length > 0 && FallbackBackups.BeginAtOnce(store.Current, unit);
         await writes.UpdateAsync(target, unit.Repository, Record, cancellationToken);
-        return loadError?.Length > 0 ? $"the dump does not load: {loadError}" : error;
+        var sequel = requestsBackup ? "; the present files are backed up now, and become the latest backup" : "";
+        return loadError?.Length > 0 ? $"the dump does not load: {loadError}{sequel}" : error;
 
         void Record(BackupRecord record)
         {
@@ -99,7 +101,7 @@ internal sealed class BackupVerifier(
 
             record.VerifiedAt = time.GetUtcNow().ToTimestamp();
             record.VerifyError = error;
-            if (loadError?.Length > 0 && record.LoadError.Length == 0 && FallbackBackups.AreAllowed(view, unit))
+            if (requestsBackup)
             {
                 // The volume may have no backup that can be restored.
                 record.Run = record.IsRequested ? record.Run : "";

@@ -5,7 +5,7 @@ namespace SwarmOrleans.Agent.OffsiteBackups;
 /// <summary>Reads what the actions "describe" and "check" of a preset print: lines with tabs. Pure.</summary>
 internal static class DumpDescriptions
 {
-    private const int MaxOmitted = 10;
+    private const int MaxNames = 10;
 
     public static DumpContents Parse(string output, IDictionary<string, string> dumpedMounts)
     {
@@ -27,13 +27,18 @@ internal static class DumpDescriptions
                 case ["directory", ['/', ..] mount, var path]:
                     contents.Directories.Add(new DataDirectory { Mount = mount, Path = path });
                     break;
-                case ["omitted", var name] when contents.Omitted.Count < MaxOmitted:
-                    contents.Omitted.Add(string.Concat(name.Select(letter => char.IsControl(letter) ? '?' : letter)));
+                case ["omitted", var name] when contents.Omitted.Count < MaxNames:
+                    contents.Omitted.Add(Printable(name));
+                    break;
+                case ["rounded", var name] when contents.Rounded.Count < MaxNames:
+                    contents.Rounded.Add(Printable(name));
                     break;
             }
         }
 
         return contents;
+
+        static string Printable(string name) => string.Concat(name.Select(c => char.IsControl(c) ? '?' : c));
     }
 
     /// <summary>The data directories in one mount; an empty one is the dumped volume.</summary>

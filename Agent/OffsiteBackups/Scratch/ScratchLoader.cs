@@ -18,17 +18,25 @@ internal sealed class ScratchLoader(
 
     private readonly KeyedGate _turns = new();
 
-    /// <summary>Asks the image of a task whether it can load a dump. No server is started.</summary>
+    /// <summary>Asks a task, or an idle copy if it does not run, whether its image can load a dump.</summary>
     public async Task CheckAsync(BackupCommand command, BackupReply reply, CancellationToken cancellationToken)
     {
-        var task = await containers.FindTaskAsync(command.TaskId, cancellationToken);
-        var parameters = ScratchParameters.OfIdle(task, command, CheckTimeout);
-        await _turns.RunAsync(
-            command.TaskId,
-            () => containers.RunAsync(task, parameters, AskAsync, cancellationToken),
-            cancellationToken);
+        try
+        {
+            // Its mounts and its entry point may add extensions to those of the image.
+            await AskAsync(commands.ShellOf(command));
+        }
+        catch (Exception e) when (e is TaskException or BackupException { IsTransient: true })
+        {
+            var task = await containers.FindTaskAsync(command.TaskId, cancellationToken);
+            var parameters = ScratchParameters.OfIdle(task, command, CheckTimeout);
+            await _turns.RunAsync(
+                command.TaskId,
+                () => containers.RunAsync(task, parameters, (shell, _) => AskAsync(shell), cancellationToken),
+                cancellationToken);
+        }
 
-        async Task AskAsync(ContainerShell shell, ContainerInspector inspect)
+        async Task AskAsync(ContainerShell shell)
         {
             var result = await shell.RunAsync(command.Command, cancellationToken);
             if (result.Status != 0)

@@ -136,6 +136,11 @@ internal static class BackupListing
             yield return $"the dump lacks {string.Join(", ", contents.Omitted)} in the server's data directory";
         }
 
+        if (status.LastGood?.Snapshot?.Contents is { Rounded: { Count: > 0 } tables })
+        {
+            yield return $"the dump has only six digits of the FLOAT values in {string.Join(", ", tables)}";
+        }
+
         if (status is { LoadError.Length: > 0, Fallback: { } fallback })
         {
             yield return fallback is { Error: "", LastGood: { } files }
@@ -166,7 +171,7 @@ internal static class BackupListing
         { HasShrunk: true } => "shrunk",
         { KeptUntil: { } until } => $"kept until {Text.Time(until)}",
         { IsFallback: true } => "fallback",
-        { Contents.Omitted.Count: > 0 } => "incomplete",
+        { Contents: { Omitted.Count: > 0 } or { Rounded.Count: > 0 } } => "incomplete",
         { Contents: { ServerVersion.Length: > 0 } dump } => $"{dump.Preset} {dump.ServerVersion}",
         _ => "",
     };
@@ -194,7 +199,7 @@ internal static class BackupListing
         { Status.LastGood.Drop: not null } => "shrunk",
         { Status.LastGood.Dump.PipelineWarning.Length: > 0 } => "unchecked pipeline",
         { Status.LastGood.Snapshot.NestedVolumes.Count: > 0 } => "incomplete",
-        { Status.LastGood.Snapshot.Contents.Omitted.Count: > 0 } => "incomplete",
+        { Status.LastGood.Snapshot.Contents: { Omitted.Count: > 0 } or { Rounded.Count: > 0 } } => "incomplete",
         _ => "ok",
     };
 

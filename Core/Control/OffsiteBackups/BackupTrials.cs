@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Store;
 using Outcome = SwarmOrleans.Contracts.RestoreProgress.Types.Outcome;
@@ -17,10 +18,12 @@ public static class BackupTrials
     public static BackupUnit? Next(StoreView view, DateTimeOffset now)
     {
         var units = BackupUnits.Of(view);
+        var present = now.ToTimestamp();
         var due =
             from unit in units
             let record = view.Find<BackupRecord>(unit.Id)
-            where record is { LastGood: not null } && IsWanted(unit) && IsCurrent(unit, record) && IsDue(record, now)
+            where record is { LastGood: not null } && IsWanted(unit) && IsCurrent(unit, record)
+            where IsDue(record, now) || FailedLoadsOf(view, unit).Any(at => at > record.Trial.EndedAt && at <= present)
             orderby record.Trial?.EndedAt.Seconds
             select unit;
         return due.FirstOrDefault(unit => RivalOf(view, unit, units, now) is null
@@ -55,6 +58,12 @@ public static class BackupTrials
             where record is not null && row.Progress.EndedAt > (record.RestoredAt ?? record.Meta.CreatedAt)
             select new StoreTransaction().Update(new BackupRecord(record) { RestoredAt = row.Progress.EndedAt });
     }
+
+    /// <summary>When real restores have failed to load one of the unit's dumps.</summary>
+    internal static IEnumerable<Timestamp> FailedLoadsOf(StoreView view, BackupUnit unit) => view.All<VolumeRestore>()
+        .Where(row => row is { IsLoadStarted: true, Progress: { Outcome: Outcome.Failed, EndedAt: not null } })
+        .Where(row => row.Progress.BackupOf == unit.Volume)
+        .Select(row => row.Progress.EndedAt);
 
     /// <summary>Why the last trial was skipped; null if it only gave way, or a restore has succeeded since.</summary>
     internal static string? ObstacleOf(BackupUnit unit, BackupRecord record)

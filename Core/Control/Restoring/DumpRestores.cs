@@ -145,6 +145,11 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
                 $"{backup} lacks {string.Join(", ", omitted)} in the data directory, which is set aside as a whole");
         }
 
+        if (row.Snapshot.Contents is { Rounded: { Count: > 0 } tables })
+        {
+            plan.Warnings.Add($"{backup} has only six digits of the FLOAT values in {string.Join(", ", tables)}");
+        }
+
         if (row.Snapshot.Contents is null || row.Snapshot is { IsDamaged: true, Contents.FilesBytes: > 0 })
         {
             var fate = row.ChangesNode()

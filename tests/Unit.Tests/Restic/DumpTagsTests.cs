@@ -21,6 +21,7 @@ public sealed class DumpTagsTests
                 Extensions = { $"{Text()}={Text()}" },
                 Directories = { new DataDirectory { Mount = Text(), Path = Text() } },
                 Omitted = { Text() },
+                Rounded = { Text() },
             };
 
             Assert.Equal(contents, DumpTags.ContentsIn(DumpTags.Of(contents).Split(',')));

@@ -33,6 +33,13 @@ internal static class DumpCoverage
                 "move those files out of the data directory");
         }
 
+        if (dump.Contents is { Rounded: { Count: > 0 } tables })
+        {
+            return Lacks(
+                $"all but six digits of the FLOAT values in {string.Join(", ", tables)}",
+                $"change those columns to DOUBLE, or the label {BackupNames.ModeLabel} to pause");
+        }
+
         var writer = OtherWritersOf(view, unit).FirstOrDefault(user => user.Mode != BackupMode.Off);
         if (dump.Contents is not null || writer is null || writer.Mode == BackupMode.Command)
         {

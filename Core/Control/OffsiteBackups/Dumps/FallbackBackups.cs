@@ -11,13 +11,20 @@ public static class FallbackBackups
     private static readonly TimeSpan KeepTime = TimeSpan.FromDays(30);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromDays(1);
 
-    /// <summary>Whether the unit gets them once a trial has failed.</summary>
-    public static bool AreAllowed(StoreView view, BackupUnit unit) => ObstacleOf(view, unit) is null;
+    /// <summary>
+    /// Whether a trial that has just failed requests a backup. Not while a restore is about to be repeated, which
+    /// would then take the data that it is meant to replace.
+    /// </summary>
+    public static bool BeginAtOnce(StoreView view, BackupUnit unit) =>
+        view.Find<BackupRecord>(unit.Id) is { LoadError: "", LastGood.Snapshot: { } last }
+        && ObstacleOf(view, unit) is null
+        && !BackupTrials.FailedLoadsOf(view, unit).Any(at => at > last.Time);
 
     /// <summary>The units to copy in one pause after an attempt to dump this one; empty if that is not due.</summary>
     public static List<BackupUnit> JobAfter(StoreView view, BackupUnit unit, bool hasDumped, DateTimeOffset now)
     {
-        if (view.Find<BackupRecord>(unit.Id) is not { LoadError.Length: > 0 } record || !AreAllowed(view, unit))
+        if (view.Find<BackupRecord>(unit.Id) is not { LoadError.Length: > 0 } record
+            || ObstacleOf(view, unit) is not null)
         {
             return [];
         }

@@ -37,11 +37,11 @@ require_programs() {
   done
 }
 
-# value_of VALUE FILE
+# value_of VALUE FILE: a check does not log in, and may have no secrets.
 value_of() {
   if [ -n "$1" ]; then
     printf '%s' "$1"
-  elif [ -n "$2" ]; then
+  elif [ -n "$2" ] && [ "$action" != check ]; then
     cat < "$2"
   fi
 }

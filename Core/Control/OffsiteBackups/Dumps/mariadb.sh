@@ -36,6 +36,7 @@ check_image
 [ "$action" != check ] || exit 0
 connect MARIADB_ROOT_PASSWORD "$@"
 case $action in
+  ready) install_plugins ;;
   describe) describe mariadb "$@" ;;
   dump)
     set -- --all-databases --single-transaction --routines --events --hex-blob --flush-privileges --comments

@@ -34,6 +34,9 @@ describe() {
   printf 'server\t%s\t%s\n' "$1" "${version%%[!0-9.]*}"
   shift
   print_directory "$directory" "$@"
+  query "select 'extension', name, dl from mysql.plugin
+    where lower(name) in (select convert(lower(plugin_name) using ascii) from information_schema.plugins)"
+  print_rounded
   for setting in innodb_data_home_dir innodb_log_group_home_dir innodb_undo_directory; do
     other=$(query "select @@$setting")
     case $other in /*) print_own_files "$other" "$@" ;; esac
@@ -42,6 +45,29 @@ describe() {
     entry=${entry%/}
     case " $* " in *" -$entry "*) continue ;; esac
     ! has_other_files "$entry" || printf 'omitted\t%s\n' "${entry##*/}"
+  done
+}
+
+# The dump programs print a FLOAT with six digits, and have no option for more. An old server cannot tell.
+print_rounded() {
+  query "set group_concat_max_len = 1000000;
+    select concat('select ''rounded'', ', quote(concat(table_schema, '.', table_name)),
+      ' from \`', replace(table_schema, '\`', '\`\`'), '\`.\`', replace(table_name, '\`', '\`\`'), '\` where ',
+      group_concat(replace('\`?\` <> cast(concat(\`?\`) as float)', '?', replace(column_name, '\`', '\`\`'))
+        separator ' or '), ' limit 1;')
+    from information_schema.columns join information_schema.tables using (table_schema, table_name)
+    where data_type = 'float' and numeric_scale is null and table_type not like '%VIEW'
+    and table_schema not in ('mysql', 'sys', 'performance_schema') group by table_schema, table_name" |
+    run_client --binary-mode --force || true
+}
+
+# The dump only lists them in a table, which a server reads when it starts. Logins and tables may need them before.
+install_plugins() {
+  for plugin in $dump_extensions; do
+    case $plugin in *[!A-Za-z0-9_.=-]*) fail "the dump names an invalid plugin" ;; esac
+    [ -n "$(query "select 1 from information_schema.plugins where plugin_name = '${plugin%%=*}'")" ] ||
+      query "install plugin \`${plugin%%=*}\` soname '${plugin#*=}'" ||
+      refuse "the dump needs the plugin ${plugin#*=}, which the image cannot install"
   done
 }
 
@@ -98,6 +124,6 @@ read_header() {
   for _ in 1 2 3 4 5 6 7 8; do
     IFS= read -r line
     header=$(printf '%s\n' "$header" "$line")
-    case $line in '-- Server version'*) source_version=${line##*[[:space:]]} && break ;; esac
+    case $line in '-- Server version'*) source_version=${line#"${line%%[0-9]*}"} && break ;; esac
   done
 }

@@ -29,6 +29,7 @@ fi
 [ "$action" != check ] || exit 0
 connect MYSQL_ROOT_PASSWORD "$@"
 case $action in
+  ready) install_plugins ;;
   describe) describe mysql "$@" ;;
   dump)
     as_root mysqldump --max-allowed-packet=1G --default-character-set=utf8mb4 --all-databases --single-transaction \

@@ -34,6 +34,9 @@ internal sealed record DumpCase(LabImage Image, string Preset = "postgres")
     /// <summary>What the trial fails with, so that the restore takes a file backup; null if it passes.</summary>
     public string? LoadError { get; init; }
 
+    /// <summary>What makes the backup incomplete; null if it is ok.</summary>
+    public string? Gap { get; init; }
+
     public string Restore { get; init; } = "backup restore shop --force";
 
     /// <summary>A shell script that succeeds in the server's task after the restore.</summary>

@@ -5,6 +5,13 @@ internal static class DumpCases
 {
     private const string Preload = "postgres -c shared_preload_libraries=timescaledb";
 
+    private const string Floats = """
+        create table exact (f float); insert into exact values (0.1), (null);
+        create table `it's` (f float, g float); insert into `it's` values (1, 1234567);
+        """;
+
+    private const string RoundedFloats = "FLOAT values in shop.it's\n";
+
     private static readonly DumpCase Postgres = new(DatabaseImages.Postgres);
 
     private static readonly DumpCase Timescale = new(ServerImages.Postgres17)
@@ -66,6 +73,14 @@ internal static class DumpCases
     public static Dictionary<string, DumpCase> All { get; } = new()
     {
         ["mariadb"] = MariaDb,
+        ["mariadb-plugin"] = MariaDb with
+        {
+            Image = ServerImages.MariaDb11,
+            Sql = MariaDb.Sql + Floats
+                + "install soname 'auth_ed25519'; create user ed@localhost identified via ed25519 using password('x');",
+            Gap = RoundedFloats,
+            Check = "mariadb -ued -px -e 'select 1'",
+        },
         ["mariadb-upgraded"] = MariaDb with { LaterImage = ServerImages.MariaDb11 },
         ["mariadb-downgraded"] = MariaDb with
         {
@@ -76,7 +91,8 @@ internal static class DumpCases
         ["mysql"] = new(ServerImages.MySql, "mysql")
         {
             Keys = "command: mysqld --gtid-mode=on --enforce-gtid-consistency,",
-            Sql = """
+            Gap = RoundedFloats,
+            Sql = Floats + """
                 create table orders (id int); create function unit() returns int deterministic return 1;
                 insert into orders with recursive s(n) as (select 1 union select n + 1 from s where n < 100) table s;
                 drop database initial;

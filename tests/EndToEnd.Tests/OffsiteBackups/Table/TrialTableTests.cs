@@ -24,7 +24,8 @@ public sealed class TrialTableTests : BackupLabTest
         await CreateAsync();
         Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
         await EnableAsync();
-        Assert.Matches("shop_db .* ok", await CtlAsync("backup ls"));
+        var status = _case.Gap is null ? "ok" : $"incomplete(?s:.*){_case.Gap}";
+        Assert.Matches($"shop_db .* {status}", await CtlAsync("backup ls"));
         var dump = (await LastGoodAsync("shop_db")).Snapshot.Id;
         await LoseRowsAsync();
 
@@ -39,6 +40,9 @@ public sealed class TrialTableTests : BackupLabTest
             var starts = await Node.ShellAsync(Starts);
             Assert.Contains(_case.Refusal, await FailsAsync(Node, $"swarmctl {_case.Restore} --backup {dump}"));
             Assert.Equal(starts, await Node.ShellAsync(Starts));
+            await CtlAsync("service stop shop_db");
+            var plan = await FailsAsync(Node, $"swarmctl backup restore shop --dry-run --backup {dump}");
+            Assert.Contains(_case.Refusal, plan);
             return;
         }
 

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.OffsiteBackups;
 
@@ -73,6 +74,36 @@ public sealed class FallbackBackupTests : BackupWorldTest
         await RunAsync("db");
 
         Assert.Empty(BackupProblems.Of(View, Now));
+    }
+
+    [Fact]
+    public async Task FailedRestore_BringsATrial_ButNoBackupOfTheDataThatItWasToReplace()
+    {
+        await CreateAsync("db", "=postgres");
+        await EnableAsync();
+        World.DumpsLoad = false;
+
+        Create(new VolumeRestore
+        {
+            Id = "restore",
+            Volume = "db",
+            Stage = VolumeRestore.Types.Stage.Done,
+            Error = "the restore command exited with status 1",
+            IsLoadStarted = true,
+            Progress = new RestoreProgress
+            {
+                BackupOf = "db",
+                Step = RestoreProgress.Types.Step.Ended,
+                Outcome = RestoreProgress.Types.Outcome.Failed,
+                EndedAt = Now.ToTimestamp(),
+            },
+        });
+        await PassAsync(15);
+
+        Assert.Contains("does not load", Cause);
+        Assert.Single(Snapshots);
+        await RunAsync("db");
+        Assert.True(Latest().IsFallback);
     }
 
     private BackupSnapshot Latest()
