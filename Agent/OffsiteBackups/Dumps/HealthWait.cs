@@ -35,7 +35,7 @@ internal sealed class HealthWait(ContainerInspector inspect, TimeProvider time)
 
             if (container is null && time.GetElapsedTime(began) >= StartTimeout)
             {
-                throw new TaskException("the database does not start without its data; see its logs");
+                throw new TaskException("the database is not running, so it cannot take the dump; see its logs");
             }
 
             if (time.GetElapsedTime(began) >= InitTimeout)

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Control.Restoring;
 using SwarmOrleans.Orchestration;
 using SwarmOrleans.Store;
@@ -57,12 +58,27 @@ internal static class UpgradeSwitch
                 $"From now on, its file needs PostgreSQL {upgrade.Next.Major} and the mount at "
                 + $"{upgrade.Next.MountTarget}. Deploy it to apply any other change.");
         }
+    }
 
-        if (view.Find<BackupTarget>(BackupTarget.RowId) is not null)
+    /// <summary>The backups so far are of another version, so a recovery could not use them.</summary>
+    public static void RequestBackups(RestoreDraft draft)
+    {
+        if (draft.Plan.Upgrade is null || !draft.HasSucceeded)
         {
-            draft.Plan.NextSteps.Add(
-                $"Its backups so far are of version {upgrade.Former.Major}; make one with \"swarmctl backup run\".");
+            return;
         }
+
+        var view = draft.View;
+        var projects = draft.Rows[0].Progress.Projects;
+        var units = BackupUnits.Of(view).Where(unit => unit.Gap == BackupGap.None && IsConcerned(unit));
+        foreach (var record in units.Select(unit => view.Find<BackupRecord>(unit.Id)).OfType<BackupRecord>())
+        {
+            BackupWrites.Request(view, draft.Edit(record));
+        }
+
+        // A project is restored from a run that has all its volumes.
+        bool IsConcerned(BackupUnit unit) => unit.Services.Any(service =>
+            service.Id == draft.Plan.Upgrade.ServiceId || projects.Contains(ProblemObjects.StackOf(service)));
     }
 
     // A rollback of the application must not bring back a version that cannot open the data.

@@ -36,6 +36,12 @@ internal static class UpgradeUndos
             throw UseCaseException.Precondition($"the server needs the deleted former content of {gone.Title()}");
         }
 
+        // The user has gone back to that version by hand, so only the data is left to swap.
+        if (service.Spec.Task.Container.Image == upgrade.Former.Image && mount.Target == upgrade.Former.MountTarget)
+        {
+            return;
+        }
+
         plan.Upgrade = new DatabaseUpgrade
         {
             ServiceId = service.Id,
@@ -50,20 +56,35 @@ internal static class UpgradeUndos
             + $"all that was written since, which is set aside with the data of version {plan.Upgrade.Former.Major}");
     }
 
-    /// <summary>Warns of a restore of files that the present version cannot open. A dump has its own check.</summary>
-    public static void WarnOfOtherVersion(StoreView view, VolumeRestore row, RestorePlan plan)
+    /// <summary>Refuses files on which the present version would fail or start empty.</summary>
+    public static void RequireReadable(StoreView view, VolumeRestore row, RestorePlan plan)
     {
         var later = SwitchesIn(view)
             .Where(other => other.Volume == row.Volume)
             .Where(other => other.Progress.EndedAt?.Seconds > row.Snapshot.Time?.Seconds)
             .Select(other => other.Plan.Upgrade)
             .ToList();
-        if (later is [var first, ..] && first.Former.Major != later[^1].Next.Major)
+        if (later is not [var first, ..] || first.Former.Major == later[^1].Next.Major)
         {
-            plan.Warnings.Add(
-                $"backup {BackupNames.ShortId(row.Snapshot)} has the files of PostgreSQL {first.Former.Major}, which "
-                + $"{first.ServiceName} cannot open; deploy that version with the mount at {first.Former.MountTarget}");
+            return;
         }
+
+        var service = view.FindByName<Service>(first.ServiceName);
+        if (service?.Spec.Task.Container?.Image == first.Former.Image)
+        {
+            return;
+        }
+
+        var gap = $"backup {BackupNames.ShortId(row.Snapshot)} has the files of PostgreSQL {first.Former.Major}, "
+            + $"and {first.ServiceName} has since changed to version {later[^1].Next.Major}";
+        var step = $"deploy version {first.Former.Major} with the mount at {first.Former.MountTarget}";
+        if (service is not null && !service.IsStopped())
+        {
+            throw UseCaseException.Precondition(
+                $"{gap}; run \"swarmctl service stop {first.ServiceName}\", restore again, and then {step}");
+        }
+
+        plan.Warnings.Add($"{gap}; before you start it, {step}");
     }
 
     /// <summary>The first rows of the upgrades and undos that have succeeded, oldest first.</summary>

@@ -94,15 +94,14 @@ public sealed class BackupWrites(ISwarmStore store)
     /// <summary>Requests backups, and returns the IDs of their statuses.</summary>
     /// <param name="names">Empty for everything.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public Task<List<string>> RequestAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
-    {
-        return RequestAsync(names, Request, cancellationToken);
+    public Task<List<string>> RequestAsync(IReadOnlyList<string> names, CancellationToken cancellationToken) =>
+        RequestAsync(names, Request, cancellationToken);
 
-        static void Request(StoreView view, BackupRecord record)
-        {
-            record.IsRequested = true;
-            record.Run = FormattableString.Invariant($"{RequestedRun}{view.Version}");
-        }
+    /// <summary>Marks a record that is about to be stored. Those of one view get one run.</summary>
+    internal static void Request(StoreView view, BackupRecord record)
+    {
+        record.IsRequested = true;
+        record.Run = FormattableString.Invariant($"{RequestedRun}{view.Version}");
     }
 
     /// <summary>Requests checks, and returns the IDs of their statuses.</summary>

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Constraints;
+using SwarmOrleans.Contracts.Databases;
 using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Control.OffsiteBackups;
 using SwarmOrleans.Orchestration;
@@ -63,6 +64,7 @@ internal static class AnonymousFailovers
     /// <summary>The problem in <c>status</c>.</summary>
     public static void Add(Assessment assessment, StoreView view, Service service)
     {
+        AddUnkept(assessment, service);
         var mounts = MountsOf(view, service);
         if (mounts.Count == 0)
         {
@@ -84,6 +86,49 @@ internal static class AnonymousFailovers
             CauseOf(mounts),
             Remedy.Manual($"name the volume, {effect}: {LinesOf(service, mounts, slot)}"),
             Remedy.Manual("if the data is disposable, set the deploy label swarmorleans.volume-affinity=prefer")));
+    }
+
+    // Outside a Compose project, each task has anonymous volumes of its own, as in Docker Swarm.
+    private static void AddUnkept(Assessment assessment, Service service)
+    {
+        if (service.Spec is not { Replicated.Replicas: > 0, Task: { Project: null, OneOff: null } task }
+            || task.Container is not { } container
+            || task.Placement?.VolumeAffinity is VolumeAffinity.Prefer or VolumeAffinity.None)
+        {
+            return;
+        }
+
+        var path = container.Mounts
+            .Where(mount => mount is { Type: Mount.Types.Type.Volume, Source: "", Readonly: false })
+            .FirstOrDefault(mount => mount.VolumeOptions?.DriverConfig is null && !IsScratch(mount.Target))?.Target;
+        var place = path ?? UnmountedDatabaseOf(container);
+        if (place is null)
+        {
+            return;
+        }
+
+        var line = path is null ? "there" : $"with \"volumes: [NAME:{path}]\"";
+        assessment.Add(new Symptom(
+            ProblemKinds.AnonymousVolume,
+            Problem.Types.Severity.Advice,
+            ProblemObjects.Of(service),
+            $"no named volume has {place}, so it has no backup, and each new task starts without its data",
+            Remedy.Manual($"copy the data out, then mount a named volume {line}"),
+            Remedy.Manual("if the data is disposable, set the deploy label swarmorleans.volume-affinity=prefer")));
+    }
+
+    // An image that derives from the official one may have its data elsewhere.
+    private static string? UnmountedDatabaseOf(ContainerSpec container)
+    {
+        if (DatabaseSpecs.KindOf(container) is not { Home: { } home } kind)
+        {
+            return null;
+        }
+
+        var data = DatabaseSpecs.DataOf(container, kind);
+        var isMounted = DatabaseSpecs.DataMountOf(container, kind, container.Mounts) is not null
+            || DatabaseSpecs.HolderOf(container.Mounts, data ?? home) is not null;
+        return isMounted ? null : data ?? $"the usual data directory in {home}";
     }
 
     // With another policy than "require", the user has accepted a start without data, and a name would not help.

@@ -109,7 +109,7 @@ public static class RestoreRows
         row.Progress.RestoredTime = snapshot.Time;
         if (snapshot.Mode != BackupMode.Command || row.IsReadOnly())
         {
-            DatabaseUpgrades.UpgradeUndos.WarnOfOtherVersion(view, row, plan);
+            DatabaseUpgrades.UpgradeUndos.RequireReadable(view, row, plan);
             return;
         }
 
@@ -135,7 +135,7 @@ public static class RestoreRows
                 $"the database in {row.Title()} gets the users and passwords of its backup; "
                 + "set again any password that has changed since, or clients and backups cannot log in");
             plan.Warnings.Add(
-                $"the database in {row.Title()} gets the configuration of a new server; "
+                $"the database in {row.Title()} gets the configuration of a new server, and resumes no replication; "
                 + "repeat any change that was made in its data directory, or stored there by an SQL statement");
             if (RestoreFacts.LoaderOf(view, row)?.Endpoint?.Ports.Count > 0)
             {

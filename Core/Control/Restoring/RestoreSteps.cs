@@ -280,6 +280,8 @@ public static class RestoreSteps
             RestoreCopies.ListSetAside(draft, row);
         }
 
+        UpgradeSwitch.RequestBackups(draft);
+
         // A recovery tries again, unless its dump does not load.
         if (hasFailed && draft.Rows[0] is { IsRecovery: true, IsLoadStarted: false } retried)
         {

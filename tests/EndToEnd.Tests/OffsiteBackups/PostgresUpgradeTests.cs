@@ -6,7 +6,7 @@ using Step = SwarmOrleans.Contracts.RestoreProgress.Types.Step;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>PostgreSQL goes from 15 to 18, without a backup target or a backup label.</summary>
+/// <summary>PostgreSQL goes from 15 to 18, without a backup label.</summary>
 [Trait("Tier", "Extended")]
 public sealed class PostgresUpgradeTests : BackupLabTest
 {
@@ -161,8 +161,32 @@ public sealed class PostgresUpgradeTests : BackupLabTest
         Assert.StartsWith("18", await SqlAsync("show server_version"));
     }
 
+    [Fact]
+    public async Task Upgrade_EndsWithABackup_AndAnOlderOneNeedsItsOwnVersion()
+    {
+        await OpenAsync();
+        await SqlAsync("create table earlier as select 15");
+        Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
+        await EnableAsync();
+        var older = (await LastGoodAsync("shop_db")).Snapshot.Id;
+        await RunAsync(Host, $"{Upgrade} --image postgres:18");
+        await UntilIdleAsync();
+
+        await SqlAsync("drop table earlier");
+        await CtlAsync("backup restore shop --force");
+        Assert.StartsWith("15\n18", await SqlAsync("table earlier; show server_version"));
+
+        var restore = $"swarmctl volume restore shop_db --force --from-backup {older}";
+        Assert.Contains("swarmctl service stop shop_db", await FailsAsync(Host, restore));
+        await RunAsync(Host, $"swarmctl service stop shop_db; {restore}; {Up}");
+        Assert.StartsWith("15\n15", await SqlAsync("table earlier; show server_version"));
+    }
+
     private async Task AssertRefusalsAsync()
     {
+        await SqlAsync("create subscription feed connection '' publication p with (connect = false, slot_name = none)");
+        Assert.Contains("it has subscriptions", await FailsAsync(Host, Upgrade));
+        await SqlAsync("drop subscription feed");
         await SqlAsync("select pg_create_physical_replication_slot('standby')");
         Assert.Contains("replicated servers are not supported", await FailsAsync(Host, Upgrade));
         await SqlAsync("select pg_drop_replication_slot('standby')");

@@ -209,7 +209,10 @@ public sealed partial class RestoreTests
     public void Project_IsTakenFromOneRun_UnlessABackupIsNamed() => Run(async shop =>
     {
         await shop.BackUpAsync("db");
-        Assert.Contains("volume db has a newer backup", Assert.Single((await shop.RestoreAsync())[0].Plan.Warnings));
+        Assert.Collection(
+            (await shop.RestoreAsync())[0].Plan.Warnings,
+            warning => Assert.Contains("volume db has a newer backup", warning),
+            warning => Assert.Contains("of volume db has only a dump", warning));
         Assert.Equal([1, 1, 1], shop.Contents);
 
         var newer = shop.View.Find<BackupRecord>("volumes/db/db.1")!.LastGood.Snapshot.Id;

@@ -103,6 +103,12 @@ empty_server() {
 load() {
   # Other clients would write between the dump's rows. This holds back all but administrators, and is not stored.
   read_only=$(query 'select @@global.read_only; set global read_only = 1')
+  # An event would run on a part of the data, with its definer's privileges.
+  resume_events=
+  if [ "$(query 'select @@global.event_scheduler')" = ON ]; then
+    query 'set global event_scheduler = off'
+    resume_events='set global event_scheduler = on;'
+  fi
   empty_server
   # A blob has twice its size in the dump. A session keeps the limit that it has begun with.
   packet_limit=$(query 'select @@global.max_allowed_packet; set global max_allowed_packet = 1073741824')
@@ -113,7 +119,8 @@ load() {
 
 frame_dump() {
   printf '%s\n' "set global max_allowed_packet = $packet_limit;"
-  adapt_dump && printf '%s\n' "commit; set global read_only = $read_only; flush engine logs; select 'loaded';"
+  adapt_dump &&
+    printf '%s\n' "commit; set global read_only = $read_only; $resume_events flush engine logs; select 'loaded';"
 }
 
 # Takes the dump's first lines off the input, and sets source_version to the version that they name.

@@ -96,8 +96,10 @@ internal static class DumpCases
                 create table orders (id int); create function unit() returns int deterministic return 1;
                 insert into orders with recursive s(n) as (select 1 union select n + 1 from s where n < 100) table s;
                 drop database initial;
+                create database zoo; create table zoo.big select a.id from orders a, orders b, orders c;
+                create event early on schedule every 1 second do delete from orders where @@global.read_only;
                 """,
-            Check = "mysql -psecret shop -e 'select unit(); create database initial'",
+            Check = "mysql -psecret shop -Ne 'select unit(), @@event_scheduler; create database initial' | grep ON",
         },
         ["md5"] = new(ServerImages.Postgres13) { LaterImage = ServerImages.Postgres17 },
         ["downgraded"] = new(ServerImages.Postgres17)

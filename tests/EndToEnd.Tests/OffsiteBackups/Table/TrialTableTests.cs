@@ -58,6 +58,31 @@ public sealed class TrialTableTests : BackupLabTest
         await Node.InsideAsync("shop_db", _case.Check);
     }
 
+    [Fact]
+    public async Task ServiceThatIsReplacedWhenUnhealthy_OutlastsASlowInitScript_OnASubpath()
+    {
+        await StartAsync(new LabOptions { Hosts = 1, Images = [DatabaseImages.Postgres] }, "restic");
+        await RunAsync(Node, $"""
+            docker volume create data; mkdir init {DataOf("data")}/pg; echo photo > {DataOf("data")}/upload
+            swarmctl service create --name db --image postgres --pull-policy never --detach=false \
+              --env POSTGRES_PASSWORD=secret --env PGUSER=postgres --label swarmorleans.backup=postgres \
+              --health-cmd 'pg_isready -h 127.0.0.1' --health-interval 1s --health-start-period 20s \
+              --mount type=volume,src=data,dst=/var/lib/postgresql/data,volume-subpath=pg \
+              --mount type=bind,src=$PWD/init,dst=/docker-entrypoint-initdb.d,readonly
+            echo 'sleep 30' > init/import.sh
+            """);
+        await Node.InsideAsync("db", "psql -c 'create table orders as select 1'");
+        Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
+        await EnableAsync();
+        Assert.NotNull((await UntilTriedAsync("data")).RestoredAt);
+        await Node.InsideAsync("db", "psql -c 'drop table orders'");
+
+        await RunAsync(Node, $"rm {DataOf("data")}/upload; swarmctl volume restore data --from-backup latest --force");
+
+        Assert.Equal("1\n", await Node.InsideAsync("db", "psql -Atc 'table orders'"));
+        Assert.Equal("photo\n", await Node.ShellAsync($"cat {DataOf("data")}/upload"));
+    }
+
     private async Task CreateAsync()
     {
         LabImage[] images = [_case.Image, _case.LaterImage ?? _case.Image];
