@@ -29,7 +29,7 @@ internal sealed record SecondVolume(DataDirectory Directory, BackupUnit? Unit, s
         {
             var mount = task.Spec.Container?.Mounts
                 .FirstOrDefault(mount => LocalMounts.Normalize(mount.Target) == directory.Mount);
-            if (mount is null)
+            if (mount is not { Readonly: false })
             {
                 continue;
             }
