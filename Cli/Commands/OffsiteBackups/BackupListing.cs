@@ -188,10 +188,11 @@ internal static class BackupListing
     private static string StatusOf(BackupInfo backup) => backup switch
     {
         { Exclusion.Length: > 0 } => "excluded",
+        { Status: { LoadError.Length: > 0, Error: "" } } => "verification failed",
         { Status.IsRunning: true } => "running",
         { Status.IsRequested: true } => "requested",
         { Status.Error.Length: > 0 } => "failed",
-        { Status.VerifyError.Length: > 0 } or { Status.LoadError.Length: > 0 } => "verification failed",
+        { Status.VerifyError.Length: > 0 } => "verification failed",
         { Status.LastGood: null } => "no backup",
         { Status.Health.IsSuspect: true } => "needs a check",
         { Status: { Health: { } health, LastGood.Snapshot.Id: var id } }

@@ -83,6 +83,7 @@ internal static class DatabaseImages
 
     public static LabImage Postgres { get; } = LabImage.Postgres with
     {
+        Files = [.. LabImage.Postgres.Files, "/usr/lib/postgresql/15/lib/libpqwalreceiver.so"],
         Instructions = PostgresInstructions("/var/lib/postgresql/data", "/var/lib/postgresql/data"),
         Scripts = new Dictionary<string, string> { [EntryPoint] = StartPostgres },
     };
