@@ -85,7 +85,8 @@ has_other_files() {
   case ${1##*/} in \#* | lost+found) return 1 ;; esac
   for file in "$1"/*; do
     case $file in
-      *.opt | *.frm | *.ibd | *.isl | *.sdi | *.par | *.cfg | *.[A-Z][A-Z][A-Z]) ;;
+      *.opt | *.frm | *.ibd | *.isl | *.sdi | *.par | *.cfg) ;;
+      *.M[AY][DI] | *.MRG | *.CS[MV] | *.AR[MZ] | *.TR[GN] | *.BAK) ;;
       *) [ ! -e "$file" ] || return 0 ;;
     esac
   done
