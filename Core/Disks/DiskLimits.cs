@@ -20,6 +20,9 @@ public enum DiskUse
 
     /// <summary>Staging of a volume that is small for its disk. The budget chooses it.</summary>
     SmallStaging,
+
+    /// <summary>The WAL that a node receives. It may share its disk with the Raft log.</summary>
+    Spool,
 }
 
 /// <summary>Every threshold for disk space and inodes. Pure.</summary>
@@ -49,7 +52,7 @@ public static class DiskLimits
     {
         DiskUse.Staging => totalBytes / 100 * StagingPercent,
         DiskUse.SmallStaging => totalBytes / 100 * SmallStagingPercent,
-        DiskUse.ImageStore => Math.Clamp(totalBytes / 10, 256 * MiB, 5 * GiB),
+        DiskUse.ImageStore or DiskUse.Spool => Math.Clamp(totalBytes / 10, 256 * MiB, 5 * GiB),
         DiskUse.Restore => totalBytes / 100,
         DiskUse.Move => MoveReserve,
         _ => 0,

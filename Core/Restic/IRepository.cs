@@ -30,7 +30,10 @@ public interface IRepository
     /// <summary>Its snapshots.</summary>
     Task<SnapshotList> ListAsync(CancellationToken cancellationToken);
 
-    /// <summary>Uploads a directory, which is the only entry of the snapshot. It reads every file.</summary>
+    /// <summary>
+    /// Uploads a directory, which is the only entry of the snapshot. It reads every file, except in the mode WAL: those
+    /// files only grow, and their snapshot is complete at once.
+    /// </summary>
     /// <param name="directory">An absolute path without symbolic links.</param>
     /// <param name="snapshot">Its time, owner, lineage and mode. With a dump's, these are its other files.</param>
     /// <param name="isLive">Files may vanish meanwhile.</param>
@@ -100,6 +103,9 @@ public sealed record Upload(string SnapshotId, long Files, long SizeBytes, long 
 {
     /// <summary>The files beside a dump, which its completion makes a part of it.</summary>
     public Upload? OtherFiles { get; init; }
+
+    /// <summary>The WAL in a base backup, which is known only at its end.</summary>
+    public WalSpan? Wal { get; init; }
 }
 
 /// <summary>The snapshots that swarmd has made. Those that users have made themselves are in neither list.</summary>

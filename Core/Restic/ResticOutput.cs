@@ -116,6 +116,7 @@ internal static partial class ResticOutput
             Lineage = ValueOf(isFallback ? SnapshotTags.FallbackOf : SnapshotTags.Lineage),
             IsFallback = isFallback,
             Contents = DumpTags.ContentsIn(tags),
+            Wal = WalTags.SpanIn(tags),
             Mode = System.Enum.GetValues<BackupMode>().FirstOrDefault(m => BackupNames.WordOf(m) == mode),
             SizeBytes = long.TryParse(size, CultureInfo.InvariantCulture, out var bytes) ? bytes : 0,
         };

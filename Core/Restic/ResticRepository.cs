@@ -57,7 +57,8 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     {
         directory = Path.TrimEndingDirectorySeparator(directory);
         var excludes = excluded.Select(path => $"--exclude={PatternOf(path)}");
-        var tags = snapshot.Mode == BackupMode.Command ? DumpTags.Files : SnapshotTags.OfUpload(snapshot);
+        var isBesideDump = snapshot.Mode is BackupMode.Command or BackupMode.Base;
+        var tags = isBesideDump ? DumpTags.Files : SnapshotTags.OfUpload(snapshot);
         var arguments = BackupArguments(snapshot, tags);
         var command = Transfer([.. arguments, .. excludes, "--", Path.GetFileName(directory)]) with
         {
@@ -147,7 +148,7 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
         BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken)
     {
         // Without any rule, everything is kept.
-        if (settings is { KeepLast: 0, KeepDaily: 0, KeepWeekly: 0, KeepMonthly: 0 })
+        if (settings is { KeepLast: 0, KeepHourly: 0, KeepDaily: 0, KeepWeekly: 0, KeepMonthly: 0 })
         {
             return [];
         }
@@ -158,6 +159,7 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
             $"--host={BackupSeries.HostOf(newest)}", $"--tag={SnapshotTags.OfRetention(newest)}",
             $"--keep-last={settings.KeepLast}", $"--keep-daily={settings.KeepDaily}",
             $"--keep-weekly={settings.KeepWeekly}", $"--keep-monthly={settings.KeepMonthly}",
+            $"--keep-hourly={settings.KeepHourly}",
         ];
         return ResticOutput.ExpiredOf(await launcher.RunAsync(Transfer(arguments), cancellationToken));
     }
@@ -209,9 +211,10 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     private string[] BackupArguments(BackupSnapshot snapshot, string tags)
     {
         var at = snapshot.Time?.ToDateTimeOffset() ?? time.GetUtcNow();
+        var force = snapshot.Mode == BackupMode.Wal ? "--force=false" : "--force";
         return
         [
-            "backup", "--force", "--json", "--quiet", $"--host={BackupSeries.HostOf(snapshot)}",
+            "backup", force, "--json", "--quiet", $"--host={BackupSeries.HostOf(snapshot)}",
             "--tag", tags,
             "--time", at.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture),
         ];

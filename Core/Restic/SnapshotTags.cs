@@ -28,8 +28,11 @@ internal static class SnapshotTags
         var ownership = snapshot.Ownership.Length == 0 ? "" : $",{Ownership}{snapshot.Ownership}";
         var listeners = snapshot.Listeners.Length == 0 ? "" : $",{Listeners}{snapshot.Listeners}";
         var nested = snapshot.NestedVolumes.Select(pair => $",{Lacks}{pair.Value}:{Uri.EscapeDataString(pair.Key)}");
+
+        // A later tag would need the exclusive lock, which the upload of a base backup can block for hours.
+        var wal = snapshot.Mode == BackupMode.Wal ? $",{Complete}{WalTags.Of(snapshot.Wal)}" : "";
         return Ours + mode + LineageOf(snapshot) + run + ownership + listeners + string.Concat(nested)
-            + DumpTags.Of(snapshot.Contents);
+            + DumpTags.Of(snapshot.Contents) + wal;
     }
 
     public static Dictionary<string, string> NestedVolumesIn(IEnumerable<string> tags)
@@ -48,7 +51,7 @@ internal static class SnapshotTags
 
     public static string OfCompletion(Upload upload) =>
         $"{Complete},{Size}{upload.SizeBytes + (upload.OtherFiles?.SizeBytes ?? 0)}"
-        + DumpTags.OfFiles(upload.OtherFiles);
+        + DumpTags.OfFiles(upload.OtherFiles) + WalTags.Of(upload.Wal);
 
     public static string OfRetention(BackupSnapshot newest) => $"{Ours},{Complete}{LineageOf(newest)}";
 

@@ -59,11 +59,17 @@ public static class BackupNames
     /// <summary>The label with the search path for the load of a PostgreSQL dump.</summary>
     public const string SearchPathLabel = ModeLabel + "-search-path";
 
+    /// <summary>The label that turns a service's continuous backups on or off.</summary>
+    public const string ContinuousLabel = ModeLabel + "-continuous";
+
+    /// <summary>Precedes the name of a volume's repository in that of its continuous backups.</summary>
+    public const string WalPrefix = "wal/";
+
     /// <summary>All labels.</summary>
     public static IReadOnlyList<string> Labels { get; } =
     [
         ModeLabel, ScheduleLabel, PauseLimitLabel, CommandLabel, RestoreCommandLabel,
-        StopLimitLabel, CommandTimeoutLabel, TrialLabel, FallbackLabel, SearchPathLabel,
+        StopLimitLabel, CommandTimeoutLabel, TrialLabel, FallbackLabel, SearchPathLabel, ContinuousLabel,
     ];
 
     /// <summary>The words of <see cref="ModeLabel"/> for the mode command with built-in commands.</summary>
@@ -84,15 +90,19 @@ public static class BackupNames
         return $"binds/{stem.Trim('-')}-{hash}";
     }
 
+    /// <summary>The repository that has a volume's snapshots of this mode.</summary>
+    public static string RepositoryOf(string volume, BackupMode mode) =>
+        mode is BackupMode.Base or BackupMode.Wal ? WalPrefix + RepositoryOf(volume) : RepositoryOf(volume);
+
     /// <summary>A mode as labels spell it; empty for none.</summary>
     public static string WordOf(BackupMode mode) =>
         mode == BackupMode.Unspecified ? "" : mode.ToString().ToLowerInvariant();
 
-    /// <summary>A snapshot's ID as restic shows it.</summary>
+    /// <summary>A snapshot's ID as restic shows it. That of a point in time is never shortened.</summary>
     public static string ShortId(BackupSnapshot snapshot)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
-        return snapshot.Id[..Math.Min(8, snapshot.Id.Length)];
+        return snapshot.Replay is { End: > 0 } ? snapshot.Id : snapshot.Id[..Math.Min(8, snapshot.Id.Length)];
     }
 
     internal static bool NamesPreset(string modes, params IEnumerable<string> presets) => modes.Split(',')

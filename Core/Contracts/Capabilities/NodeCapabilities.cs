@@ -235,6 +235,13 @@ public static class NodeCapabilities
                     || BackupNames.NamesPreset(labels.GetValueOrDefault(BackupNames.ModeLabel, ""), "mysql")),
         };
 
+    /// <summary>Managers and the agent stream and replay PostgreSQL's WAL. It also names their stream.</summary>
+    public static NodeCapability ContinuousBackups { get; } =
+        new("continuous-backups", "continuous and frequent backups")
+        {
+            IsUsedByService = spec => spec.Annotations?.Labels.ContainsKey(BackupNames.ContinuousLabel) == true,
+        };
+
     /// <summary>Managers restore volumes in groups, and the agent sets aside what a restore replaces.</summary>
     public static NodeCapability Restores { get; } = new("reversible-restores", "restores that can be undone");
 
@@ -297,6 +304,7 @@ public static class NodeCapabilities
         BackupChecks,
         BackupPresets,
         DumpContents,
+        ContinuousBackups,
         BindBackups,
         RouteOptions,
         RouteAuthentication,

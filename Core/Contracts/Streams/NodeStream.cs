@@ -16,7 +16,7 @@ public sealed class NodeStream(string peer, IAsyncStreamReader<StreamFrame> read
     /// <summary>The size of a full data frame.</summary>
     public const int FrameBytes = 256 << 10;
 
-    /// <summary>A stream that has a connection to itself.</summary>
+    /// <summary>A stream that has a connection to itself. Its writes may be concurrent.</summary>
     public static NodeStream Over(Stream connection, string peer, TimeProvider time, Action close)
     {
         var (frames, life) = (new FrameConnection(connection, time), new CancellationTokenSource());

@@ -25,3 +25,8 @@ public sealed partial class Recovery : IStoreObject
 
     ObjectKind IStoreObject.Kind => ObjectKind.Recovery;
 }
+
+public sealed partial class WalStream : IStoreObject
+{
+    ObjectKind IStoreObject.Kind => ObjectKind.WalStream;
+}

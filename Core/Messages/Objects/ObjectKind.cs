@@ -98,4 +98,7 @@ public enum ObjectKind
 
     /// <summary>The variables that are stored with a stack.</summary>
     StackVariables = 51,
+
+    /// <summary>The continuous backups of a volume.</summary>
+    WalStream = 52,
 }

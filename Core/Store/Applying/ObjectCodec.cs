@@ -49,6 +49,7 @@ internal static class ObjectCodec
         ObjectKind.VolumeRestore => VolumeRestore.Parser.ParseFrom(content),
         ObjectKind.StackOrder => StackOrder.Parser.ParseFrom(content),
         ObjectKind.StackVariables => StackVariables.Parser.ParseFrom(content),
+        ObjectKind.WalStream => WalStream.Parser.ParseFrom(content),
         ObjectKind.Recovery => Recovery.Parser.ParseFrom(content),
         _ => throw new InvalidDataException($"object kind {(int)kind} is not known to this version"),
     };
