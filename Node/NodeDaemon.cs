@@ -341,6 +341,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
                 [VolumeStreams.Protocol] = docker.ServeVolumesAsync,
                 [BackupNames.Protocol] = docker.ServeBackupsAsync,
                 [BackupNames.RestoreProtocol] = docker.ServeRestoresAsync,
+                [NodeCapabilities.ContinuousBackups.Name] = docker.ServeWalAsync,
                 [NodeCapabilities.EncryptTraffic.Name] = docker.ServeTrafficCheckAsync,
                 [NodeCapabilities.LostTaskFencing.Name] = docker.ServeMachineProbeAsync,
             },

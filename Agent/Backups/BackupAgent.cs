@@ -18,6 +18,7 @@ public sealed class BackupAgent : IAsyncDisposable
     private readonly VolumeDownloader _downloader;
     private readonly RestoreAgent _restores;
     private readonly ScratchLoader _scratch;
+    private readonly WalAgent _wal;
 
     internal BackupAgent(
         VolumeAccess volumes,
@@ -26,17 +27,20 @@ public sealed class BackupAgent : IAsyncDisposable
         ScratchContainers scratch,
         LoadingVolumes loading,
         ServerContainers servers,
+        WalAgent wal,
         IRepositories repositories,
         TimeProvider time)
     {
         _volumes = volumes;
         _repositories = repositories;
         _pauser = pauser;
+        _wal = wal;
         _commands = new TaskCommands(containers, time);
         var pausedCopy = new PausedCopy(volumes.Engine, volumes.Disks, containers, pauser, time);
-        var dumps = new DumpUploader(volumes, pausedCopy, _commands);
+        var bases = new BaseUploader(new ServerSessions(containers, time), time);
+        var dumps = new DumpUploader(volumes, pausedCopy, _commands, bases);
         _uploader = new VolumeUploader(volumes, repositories, pausedCopy, dumps, time);
-        _downloader = new VolumeDownloader(volumes);
+        _downloader = new VolumeDownloader(volumes) { Tools = wal.Tools };
         _restores = new RestoreAgent(volumes, _downloader, _commands, repositories)
         {
             Loading = loading,
@@ -71,6 +75,10 @@ public sealed class BackupAgent : IAsyncDisposable
     /// <summary>The handler of <see cref="BackupNames.RestoreProtocol"/>.</summary>
     public Task ServeRestoreAsync(NodeStream stream, CancellationToken cancellationToken) =>
         _restores.ServeAsync(stream, cancellationToken);
+
+    /// <summary>The handler of the protocol of <see cref="NodeCapabilities.ContinuousBackups"/>.</summary>
+    public Task ServeWalAsync(NodeStream stream, CancellationToken cancellationToken) =>
+        _wal.ServeAsync(stream, cancellationToken);
 
     /// <inheritdoc />
     public ValueTask DisposeAsync() => _pauser.DisposeAsync();
@@ -152,13 +160,20 @@ public sealed class BackupAgent : IAsyncDisposable
             SpareResources.RequireDisk(_volumes.Disks, root, command.Items[0].Snapshot);
         }
 
-        if (command.Command.Length > 0)
+        var isReplay = command.Items[0].Snapshot.Replay is not null;
+        if (command.IsTrial && isReplay)
+        {
+            var memory = await File.ReadAllLinesAsync("/proc/meminfo", cancellationToken);
+            SpareResources.RequireMemory(memory, WalReplayer.MemoryBytes);
+        }
+
+        if (command.Command.Length > 0 && !isReplay)
         {
             await _scratch.RunAsync(command, reply, RepositoryOf(command), cancellationToken);
         }
         else
         {
-            await _downloader.VerifyAsync(command.Items[0], RepositoryOf(command), cancellationToken);
+            await _downloader.VerifyAsync(command, RepositoryOf(command), cancellationToken);
         }
     }
 
@@ -199,5 +214,7 @@ public sealed class BackupAgent : IAsyncDisposable
     }
 
     private IRepository RepositoryOf(BackupCommand command) => _repositories.Open(
-        command.Access, BackupNames.RepositoryOf(command.Items[0].Volume), command.Items[0].Password);
+        command.Access,
+        BackupNames.RepositoryOf(command.Items[0].Volume, command.Items[0].Snapshot.Mode),
+        command.Items[0].Password);
 }

@@ -21,7 +21,7 @@ internal static class BindUpload
             throw new BackupException($"a dump stands for a directory, and {item.Volume} is a file");
         }
 
-        if (item.Snapshot.Mode == BackupMode.Command)
+        if (item.Snapshot.Mode is BackupMode.Command or BackupMode.Base)
         {
             item.Snapshot.Ownership = DirectoryOwnership.Of(source.Status);
         }

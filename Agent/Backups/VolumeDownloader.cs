@@ -10,12 +10,16 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
 {
     private readonly KeyedGate _verifications = new();
 
+    /// <summary>Replays points in time.</summary>
+    public PostgresTools? Tools { get; init; }
+
     /// <summary>A snapshot's size without the files beside its dump.</summary>
     public static long OwnBytesOf(BackupSnapshot snapshot) => snapshot.SizeBytes - (snapshot.Contents?.FilesBytes ?? 0);
 
     /// <summary>Restores a snapshot, which compares its checksums, and removes it again.</summary>
-    public Task VerifyAsync(BackupItem item, IRepository repository, CancellationToken cancellationToken)
+    public Task VerifyAsync(BackupCommand command, IRepository repository, CancellationToken cancellationToken)
     {
+        var item = command.Items[0];
         var key = $"verify/{item.Volume}";
         return _verifications.RunAsync(
             key, () => volumes.StageAsync(key, RestoreAsync, cancellationToken), cancellationToken);
@@ -24,7 +28,7 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
         {
             try
             {
-                await WriteAsync(item, repository, directory, DiskUse.Staging, stop);
+                await WriteAsync(command, repository, directory, DiskUse.Staging, stop);
                 if (item.Snapshot.Contents is { FilesId.Length: > 0 } contents)
                 {
                     // restic checks all that it reads, and an archive needs no disk space.
@@ -88,14 +92,45 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
         return files;
     }
 
+    /// <summary>Restores a command's snapshot or point in time, and returns the path of its content.</summary>
+    public Task<string> WriteAsync(
+        BackupCommand command,
+        IRepository repository,
+        string directory,
+        DiskUse use,
+        CancellationToken cancellationToken)
+    {
+        var item = command.Items[0];
+        if (item.Snapshot.Replay is null)
+        {
+            return WriteAsync(item, repository, directory, use, cancellationToken);
+        }
+
+        var replayer = new WalReplayer(Tools!, command, repository, VolumeFiles.RealPath(directory)!);
+        return WriteAsync(item.Snapshot.SizeBytes, ReplayAsync, directory, use, cancellationToken);
+
+        async Task<string> ReplayAsync(CancellationToken stop) => Path.Join(directory, await replayer.RunAsync(stop));
+    }
+
     /// <summary>Restores a snapshot within the disk budget, and returns the path of its only entry.</summary>
-    public async Task<string> WriteAsync(
+    public Task<string> WriteAsync(
         BackupItem item, IRepository repository, string directory, DiskUse use, CancellationToken cancellationToken)
+    {
+        return WriteAsync(OwnBytesOf(item.Snapshot), RestoreAsync, directory, use, cancellationToken);
+
+        Task<string> RestoreAsync(CancellationToken stop) => repository.RestoreAsync(item.Snapshot.Id, directory, stop);
+    }
+
+    private async Task<string> WriteAsync(
+        long size,
+        Func<CancellationToken, Task<string>> write,
+        string directory,
+        DiskUse use,
+        CancellationToken cancellationToken)
     {
         var restored = "";
         try
         {
-            var size = OwnBytesOf(item.Snapshot);
             using var claim = await volumes.Disks.ClaimAsync(directory, use, size, cancellationToken);
             await claim.RetryIfFullAsync(() => AttemptAsync(claim), cancellationToken);
             return restored;
@@ -110,9 +145,7 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
         async Task AttemptAsync(DiskClaim claim)
         {
             await VolumeFiles.ClearAsync(directory, cancellationToken);
-            await claim.WatchAsync(
-                async stop => restored = await repository.RestoreAsync(item.Snapshot.Id, directory, stop),
-                cancellationToken);
+            await claim.WatchAsync(async stop => restored = await write(stop), cancellationToken);
         }
     }
 }

@@ -25,7 +25,8 @@ internal sealed class VolumeUploader(
         {
             var result = new BackupReply.Types.Item { Volume = item.Volume };
             reply.Items.Add(result);
-            var repository = repositories.Open(command.Access, BackupNames.RepositoryOf(item.Volume), item.Password);
+            var name = BackupNames.RepositoryOf(item.Volume, command.Mode);
+            var repository = repositories.Open(command.Access, name, item.Password);
             jobs.Add(new Job(item, repository, result));
         }
 
@@ -63,7 +64,7 @@ internal sealed class VolumeUploader(
             case BackupMode.Pause or BackupMode.Stop:
                 await UploadStagedAsync(jobs.FindAll(job => !job.HasFailed));
                 break;
-            case BackupMode.Command when jobs.Count == 1:
+            case BackupMode.Command or BackupMode.Base when jobs.Count == 1:
                 await UploadEachAsync(job => dumps.RunAsync(
                     new DumpSource(job.Item, job.Repository, job.Source, job.Excluded),
                     command,
@@ -199,7 +200,7 @@ internal sealed class VolumeUploader(
             job.Source = job.Site.Content;
             job.Excluded = BindUpload.Prepare(job.Site, job.Item, job.Result);
         }
-        else if (mode == BackupMode.Command)
+        else if (mode is BackupMode.Command or BackupMode.Base)
         {
             var dumped = await volumes.Engine.FindAsync(job.Volume, cancellationToken);
             job.Source = VolumeFiles.RealPath(dumped?.Mountpoint ?? "") ?? "";

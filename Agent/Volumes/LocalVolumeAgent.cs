@@ -9,6 +9,9 @@ namespace SwarmOrleans.Agent.Volumes;
 /// <summary>Reports the node's named volumes to the managers, and serves their requests about them.</summary>
 public sealed partial class LocalVolumeAgent : IDisposable
 {
+    /// <summary>What the volumes with received WAL start with. They are not the user's, so none is reported.</summary>
+    internal const string SpoolPrefix = "swarmorleans-wal-";
+
     // An unchanged list is sent again now and then, because reports and operations can overtake each other.
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
@@ -61,7 +64,7 @@ public sealed partial class LocalVolumeAgent : IDisposable
                     all = await _engine.ListAsync(cancellationToken);
                 }
 
-                var inventory = new VolumeInventory { Local = { all.Local.Where(name => !StagingArea.IsStaging(name)) }, Remote = { all.Remote } };
+                var inventory = new VolumeInventory { Local = { all.Local.Where(IsReported) }, Remote = { all.Remote } };
                 await AddIdentitiesAsync(inventory, cancellationToken);
                 await AddSourcesAsync(inventory, all, asked.WatchedPaths, cancellationToken);
                 var interval = RefreshInterval;
@@ -112,6 +115,9 @@ public sealed partial class LocalVolumeAgent : IDisposable
 
     /// <inheritdoc />
     public void Dispose() => (_engine as IDisposable)?.Dispose();
+
+    private static bool IsReported(string name) =>
+        !StagingArea.IsStaging(name) && !name.StartsWith(SpoolPrefix, StringComparison.Ordinal);
 
     // True if the list is out of date now.
     private async Task<bool> ProtectAsidesAsync(VolumeInventory all, CancellationToken cancellationToken)

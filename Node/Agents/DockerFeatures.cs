@@ -144,6 +144,10 @@ internal sealed class DockerFeatures(
         _backups?.ServeRestoreAsync(stream, cancellationToken)
         ?? throw new NodeStreamException("restores need a Docker engine on a unix socket");
 
+    public Task ServeWalAsync(NodeStream stream, CancellationToken cancellationToken) =>
+        _backups?.ServeWalAsync(stream, cancellationToken)
+        ?? throw new NodeStreamException("continuous backups need a Docker engine on a unix socket");
+
     public async Task ServeTrafficCheckAsync(NodeStream stream, CancellationToken cancellationToken)
     {
         var overlay = Overlay ?? throw new NodeStreamException("it has no overlay networking");

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Exec;
+using SwarmOrleans.Agent.Volumes;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Backups;
@@ -24,6 +25,16 @@ internal sealed partial class IsolatedContainer(DockerClient client, string id)
 
     public Task StopAsync() => client.Containers.StopContainerAsync(
         id, new ContainerStopParameters { WaitBeforeKillSeconds = StopSeconds }, CancellationToken.None);
+
+    /// <summary>Returns when it has exited with status 0.</summary>
+    public async Task RequireSuccessAsync(CancellationToken cancellationToken)
+    {
+        var exit = await client.Containers.WaitContainerAsync(id, cancellationToken);
+        if (exit.StatusCode != 0)
+        {
+            throw new BackupException($"a container exited with status {exit.StatusCode}");
+        }
+    }
 
     /// <summary>How it has exited; null if it has not.</summary>
     public async Task<string?> FindExitAsync(CancellationToken cancellationToken)
@@ -49,7 +60,7 @@ internal sealed partial class IsolatedContainer(DockerClient client, string id)
         return $"exited with status {state.ExitCode}: {cause}";
     }
 
-    [GeneratedRegex("(FATAL:|[Ee]rror:|unrecognized|invalid|could not).*")]
+    [GeneratedRegex("(FATAL:|PANIC:|[Ee]rror:|unrecognized|invalid|could not).*")]
     private static partial Regex Complaint();
 
     private ContainerShell ShellOf(string user) =>

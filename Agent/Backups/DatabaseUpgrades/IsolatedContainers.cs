@@ -8,12 +8,14 @@ namespace SwarmOrleans.Agent.Backups;
 /// <summary>Runs containers that have no network and belong to no task, one at a time for each key.</summary>
 /// <param name="client">The engine.</param>
 /// <param name="owner">Tells this agent's containers from those of others on the same engine.</param>
-internal sealed class IsolatedContainers(DockerClient client, string owner)
+/// <param name="purpose">Is in their names and labels.</param>
+internal sealed class IsolatedContainers(DockerClient client, string owner, string purpose = "upgrade")
 {
-    private const string OwnerLabel = "swarmorleans.upgrade";
-    private const string KeyLabel = "swarmorleans.upgrade.key";
-
     private Task _cleanUp = Task.CompletedTask;
+
+    private string OwnerLabel => $"swarmorleans.{purpose}";
+
+    private string KeyLabel => $"{OwnerLabel}.key";
 
     /// <summary>Begins to remove what an earlier agent has left.</summary>
     public void CleanUp() => _cleanUp = RemoveLabelledAsync($"{OwnerLabel}={owner}");
@@ -32,7 +34,7 @@ internal sealed class IsolatedContainers(DockerClient client, string owner)
         Func<IsolatedContainer, Task> work,
         CancellationToken cancellationToken)
     {
-        parameters.Name = $"swarmorleans-upgrade-{key}";
+        parameters.Name = $"swarmorleans-{purpose}-{key}";
         parameters.Labels = new Dictionary<string, string> { [OwnerLabel] = owner, [KeyLabel] = key };
         parameters.Healthcheck = new HealthcheckConfig { Test = ["NONE"] };
         parameters.HostConfig!.NetworkMode = "none";

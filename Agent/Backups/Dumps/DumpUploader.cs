@@ -15,20 +15,17 @@ internal sealed record DumpSource(BackupItem Item, IRepository Repository, strin
     public string Root => Item.Bind is null ? Directory : Item.Volume;
 }
 
-/// <summary>Uploads a dump, and the volume's files outside the data directories (BAK-45).</summary>
-internal sealed class DumpUploader(VolumeAccess volumes, PausedCopy pausedCopy, TaskCommands commands)
+/// <summary>Uploads a dump or a base backup, and the volume's files outside the data directories (BAK-45).</summary>
+internal sealed class DumpUploader(
+    VolumeAccess volumes, PausedCopy pausedCopy, TaskCommands commands, BaseUploader bases)
 {
     public async Task<Upload> RunAsync(
         DumpSource source, BackupCommand command, BackupReply reply, CancellationToken cancellationToken)
     {
         var snapshot = source.Item.Snapshot;
-        snapshot.Contents = await DescribeAsync(source, command, cancellationToken);
-        snapshot.Listeners = await commands.ListenersAsync(command, cancellationToken);
-        var dump = await source.Repository.UploadAsync(
-            BackupNames.DumpFile,
-            (output, stop) => commands.DumpAsync(command, reply, output, stop),
-            snapshot,
-            cancellationToken);
+        var dump = command.Mode == BackupMode.Base
+            ? await bases.RunAsync(source, command, cancellationToken)
+            : await UploadDumpAsync(source, command, reply, cancellationToken);
         var directories = DumpDescriptions.PathsIn(snapshot.Contents, "");
         if (snapshot.Contents is null || directories.Contains(""))
         {
@@ -49,6 +46,19 @@ internal sealed class DumpUploader(VolumeAccess volumes, PausedCopy pausedCopy, 
         files ??= await source.Repository.UploadAsync(
             source.Directory, snapshot, isLive: true, excluded, cancellationToken);
         return dump with { OtherFiles = files, AddedBytes = dump.AddedBytes + files.AddedBytes };
+    }
+
+    private async Task<Upload> UploadDumpAsync(
+        DumpSource source, BackupCommand command, BackupReply reply, CancellationToken cancellationToken)
+    {
+        var snapshot = source.Item.Snapshot;
+        snapshot.Contents = await DescribeAsync(source, command, cancellationToken);
+        snapshot.Listeners = await commands.ListenersAsync(command, cancellationToken);
+        return await source.Repository.UploadAsync(
+            BackupNames.DumpFile,
+            (output, stop) => commands.DumpAsync(command, reply, output, stop),
+            snapshot,
+            cancellationToken);
     }
 
     private async Task<DumpContents?> DescribeAsync(

@@ -40,16 +40,23 @@ internal sealed class RestoreDownload(
     private async Task<StagedContent> DownloadAsync(
         BackupItem item, IRepositories repositories, CancellationToken cancellationToken)
     {
-        var repository = repositories.Open(command.Backup.Access, BackupNames.RepositoryOf(item.Volume), item.Password);
+        var name = BackupNames.RepositoryOf(item.Volume, item.Snapshot.Mode);
+        var repository = repositories.Open(command.Backup.Access, name, item.Password);
         if (command.Bind is not null)
         {
             await RequireRoomAsync(item.Snapshot.SizeBytes, cancellationToken);
         }
 
-        var entry = await downloader.WriteAsync(item, repository, _directory, DiskUse.Restore, cancellationToken);
+        var entry = await downloader.WriteAsync(
+            command.Backup, repository, _directory, DiskUse.Restore, cancellationToken);
         if (!Path.Exists(entry) || new FileInfo(entry).LinkTarget is not null)
         {
             throw new BackupException($"snapshot {BackupNames.ShortId(item.Snapshot)} holds no file or directory");
+        }
+
+        if (command.Bind is not null && item.Snapshot.Replay is not null)
+        {
+            BindLineage.Set(entry, item.Snapshot.Lineage);
         }
 
         var files = await downloader.WriteOtherFilesAsync(

@@ -27,7 +27,12 @@ public sealed partial class DockerExecutor
         var scratch = new ScratchContainers(_engine.Client, workerDirectory, disablesExec);
         _ = scratch.CleanUpAsync();
         var servers = StartUpgrades(time);
+        var access = volumes.CreateAccess();
+        var isolated = new IsolatedContainers(_engine.Client, FilesDirectory, "wal");
+        isolated.CleanUp();
+        var tools = new PostgresTools(_engine.Client, _engine.Images, isolated);
+        var wal = new WalAgent(_engine.Client, containers, new NodeSpools(access), tools, repositories, time);
         return new BackupAgent(
-            volumes.CreateAccess(), containers, pauser, scratch, _engine.LoadingVolumes, servers, repositories, time);
+            access, containers, pauser, scratch, _engine.LoadingVolumes, servers, wal, repositories, time);
     }
 }
