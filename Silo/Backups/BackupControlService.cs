@@ -77,6 +77,7 @@ internal sealed class BackupControlService(
         await writes.EnableAsync(target, cancellationToken);
         var response = await RequestAsync([], cancellationToken);
         response.Warnings.AddRange(RetentionGuard.WarningsOf(request.Settings, target.Settings));
+        response.Warnings.AddRange(WalSources.WarningsOf(store.Current));
         if (TargetRules.IsDirectory(target.Access))
         {
             response.Warnings.Add(
@@ -104,7 +105,18 @@ internal sealed class BackupControlService(
         var target = BackupWrites.TargetIn(await store.ViewAsync(cancellationToken));
         var list = await repositories.ReadAsync(target, repository, cancellationToken);
         var snapshots = SizeDrops.Marked(list.Complete, time.GetUtcNow());
-        return new ListSnapshotsResponse { Snapshots = { snapshots }, UnreadableIds = { list.UnreadableIds } };
+        var response = new ListSnapshotsResponse { UnreadableIds = { list.UnreadableIds } };
+        var view = store.Current;
+        var streams = view.All<WalStream>().Where(row => BackupNames.RepositoryOf(row.Volume) == repository).ToList();
+        if (streams.Count > 0)
+        {
+            var wal = await repositories.ListAsync(target, BackupNames.WalPrefix + repository, cancellationToken);
+            snapshots = snapshots.Concat(wal.Where(s => s.Mode == BackupMode.Base)).OrderBy(s => s.Time);
+            response.Ranges.AddRange(streams.SelectMany(row => WalStatus.RangesOf(view, row, time.GetUtcNow())));
+        }
+
+        response.Snapshots.AddRange(snapshots);
+        return response;
     }
 
     private async Task<VolumeRestore> FindRestoreAsync(string id, CancellationToken cancellationToken)

@@ -118,7 +118,8 @@ internal sealed class BackupRunner(
         foreach (var unit in job)
         {
             passwords.Add(await repositories.PasswordAsync(target, unit.Repository, cancellationToken));
-            await PrepareAsync(target, unit, passwords[^1], cancellationToken);
+            await repositories.Turns.RunAsync(
+                unit.Repository, () => PrepareAsync(target, unit, passwords[^1], cancellationToken), cancellationToken);
         }
 
         // A repair may have taken long.
@@ -184,7 +185,7 @@ internal sealed class BackupRunner(
                 Staging = reply.Staging,
                 Dump = command.Mode == BackupMode.Command ? DumpCommands.OriginOf(view, command, reply) : null,
             };
-            var outcome = await ConfirmAsync(target, unit, result, cancellationToken);
+            var outcome = await ConfirmInTurnAsync(target, unit, result, cancellationToken);
             outcomes.Add(outcome.Message.Length > 0 ? outcome : outcome with { Message = reply.Warning });
         }
 
@@ -201,6 +202,17 @@ internal sealed class BackupRunner(
         }
     }
 
+    private async Task<BackupOutcome> ConfirmInTurnAsync(
+        BackupTarget target, BackupUnit unit, BackupResult result, CancellationToken cancellationToken)
+    {
+        BackupOutcome? outcome = null;
+        await repositories.Turns.RunAsync(
+            unit.Repository,
+            async () => outcome = await ConfirmAsync(target, unit, result, cancellationToken),
+            cancellationToken);
+        return outcome!;
+    }
+
     private async Task<BackupOutcome> ConfirmAsync(
         BackupTarget target, BackupUnit unit, BackupResult result, CancellationToken cancellationToken)
     {
@@ -209,6 +221,7 @@ internal sealed class BackupRunner(
         var asked = result.Snapshot;
         var series = snapshots.Complete
             .Where(s => s.Owner == asked.Owner && s.Lineage == asked.Lineage && s.Series == asked.Series)
+            .Where(s => s.Mode != BackupMode.Wal)
             .ToList();
         var sameKind = series.FindAll(snapshot => snapshot.IsFallback == asked.IsFallback);
         if (sameKind.FindLast(snapshot => snapshot.Time.Seconds == asked.Time.Seconds) is not { } found)
@@ -229,9 +242,10 @@ internal sealed class BackupRunner(
                 await repository.ForgetAsync(unwanted, cancellationToken);
             }
 
-            if (!found.IsFallback && sameKind.Count > target.Settings.KeepLast)
+            if (found is { IsFallback: false, Mode: not BackupMode.Base } && sameKind.Count > target.Settings.KeepLast)
             {
-                var expired = await repository.FindExpiredAsync(found, target.Settings, cancellationToken);
+                var retention = RetentionGuard.Of(store.Current, unit, target.Settings, time.GetUtcNow());
+                var expired = await repository.FindExpiredAsync(found, retention, cancellationToken);
                 var forgotten = SizeDrops.Spare(expired, drops);
                 await repository.ForgetAsync(forgotten, cancellationToken);
                 series.RemoveAll(snapshot => forgotten.Contains(snapshot.Id));

@@ -15,6 +15,7 @@ internal sealed class BackupVerifier(
     BackupWrites writes,
     TargetRepositories repositories,
     IBackupAgents agents,
+    WalRestores wal,
     TimeProvider time)
 {
     /// <summary>Deletes the copy of the images that a verification of an earlier release has left.</summary>
@@ -29,7 +30,7 @@ internal sealed class BackupVerifier(
     {
         var view = await store.ViewAsync(cancellationToken);
         var target = BackupWrites.TargetIn(view);
-        var unit = BackupUnits.Of(view).Find(unit => unit.Id == request.Id)
+        var unit = BackupUnits.WithBases(view).Find(unit => unit.Id == request.Id)
             ?? throw UseCaseException.NotFound("backup", request.Id);
         if (unit.Exclusion.Length > 0)
         {
@@ -45,7 +46,7 @@ internal sealed class BackupVerifier(
             throw UseCaseException.Precondition(error);
         }
 
-        return new BackupSnapshot(snapshot) { Unproven = { attempt.Unproven } };
+        return new BackupSnapshot(snapshot) { Unproven = { attempt.Unproven }, Wal = attempt.Replayed };
     }
 
     /// <summary>A verification that loads a dump, with what the node can spare. Throws if it cannot be tried.</summary>
@@ -149,6 +150,11 @@ internal sealed class BackupVerifier(
             }
 
             var repository = repositories.Open(target, unit.Repository);
+            if (BaseBackups.StreamOf(store.Current, unit) is { } stream)
+            {
+                return await ReplayAsync(attempt, stream, cancellationToken);
+            }
+
             if (unit.IsVolume)
             {
                 var command = new BackupCommand { Verb = BackupCommand.Types.Verb.Verify };
@@ -178,6 +184,24 @@ internal sealed class BackupVerifier(
             var (_, state) = await ClusterBackup.ReadAsync(file, target.Password, stop);
             await state.DisposeAsync();
         }
+    }
+
+    private async Task<string> ReplayAsync(Attempt attempt, WalStream stream, CancellationToken cancellationToken)
+    {
+        var point = await wal.ReachAsync(stream, attempt.Snapshot, cancellationToken);
+        var nodeId = attempt.Request.NodeId.Length > 0 ? attempt.Request.NodeId : attempt.Unit.NodeId;
+        var obstacle = point.Replay.End == 0
+            ? "no WAL after its base backup can be reached"
+            : ReplayRules.ObstacleOn(store.Current, nodeId, point);
+        if (obstacle is not null)
+        {
+            throw UseCaseException.Precondition(obstacle);
+        }
+
+        var command = WalCommands.Replay(store.Current, stream.Volume, point);
+        command.Verb = BackupCommand.Types.Verb.Verify;
+        attempt.Replayed = point.Wal;
+        return await AskAgentAsync(attempt with { Snapshot = point }, command, cancellationToken);
     }
 
     private async Task<string> AskAgentAsync(
@@ -216,5 +240,7 @@ internal sealed class BackupVerifier(
         BackupTarget Target, BackupUnit Unit, BackupSnapshot Snapshot, VerifyBackupRequest Request, bool IsTrial)
     {
         public List<string> Unproven { get; } = [];
+
+        public WalSpan? Replayed { get; set; }
     }
 }

@@ -16,7 +16,9 @@ internal sealed partial class OffsiteBackupLoop(
     TimeProvider time,
     ILogger<OffsiteBackupLoop> logger) : ILeaderLoop
 {
-    private static readonly ObjectKind[] Kinds = [ObjectKind.BackupTarget, ObjectKind.BackupRecord];
+    private static readonly ObjectKind[] Kinds =
+        [ObjectKind.BackupTarget, ObjectKind.BackupRecord, ObjectKind.WalStream];
+
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(100);
@@ -72,7 +74,7 @@ internal sealed partial class OffsiteBackupLoop(
 
     private void Observe(ChangeBatch batch)
     {
-        if (batch.Changes.Any(change => change.Kind is ObjectKind.BackupTarget or ObjectKind.BackupRecord))
+        if (batch.Changes.Any(change => Kinds.Contains(change.Kind)))
         {
             _changed.Set();
         }
@@ -99,7 +101,7 @@ internal sealed partial class OffsiteBackupLoop(
         BackupTarget target, RunningJobs<Job> running, long term, CancellationToken cancellationToken)
     {
         var view = store.Current;
-        var all = BackupUnits.Of(view);
+        var all = BackupUnits.WithBases(view);
         var units = all.FindAll(unit => unit.Exclusion.Length == 0);
         var busy = running.Jobs.ConvertAll(job => job.Units);
         var upkeep = UpkeepOf(view, all, [.. busy.SelectMany(job => job).Select(unit => unit.Id)]);

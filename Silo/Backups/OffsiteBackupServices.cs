@@ -27,6 +27,7 @@ internal static class OffsiteBackupServices
         services.AddSingleton<LegacyRestoreRunner>();
         services.AddSingleton<BackupVerifier>();
         services.AddSingleton<BackupWrites>();
+        services.AddContinuousBackups();
         services.AddRpc<BackupControlService>();
         services.AddRpc<RestoreService>();
         services.AddBackground((s, stop) => BackupVerifier.CleanUpAsync(s.Get<BlobReplica>(), stop));

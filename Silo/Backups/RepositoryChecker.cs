@@ -42,7 +42,8 @@ internal sealed class RepositoryChecker(
         var error = "";
         try
         {
-            await CheckAndPruneAsync(target, name, request, cancellationToken);
+            await repositories.Turns.RunAsync(
+                name, () => CheckAndPruneAsync(target, name, request, cancellationToken), cancellationToken);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {

@@ -9,6 +9,9 @@ namespace SwarmOrleans.Silo.OffsiteBackups;
 /// <summary>The repositories of a target as a manager uses them: it alone creates them and holds their keys.</summary>
 internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore store)
 {
+    /// <summary>By repository. Uploads of WAL take turns with the work that needs restic's exclusive lock.</summary>
+    public KeyedGate Turns { get; } = new();
+
     /// <summary>The password that opens one volume's repository, and no other.</summary>
     public Task<string> PasswordAsync(BackupTarget target, string name, CancellationToken cancellationToken) =>
         repositories.DerivePasswordAsync(target.Password, name, cancellationToken);
@@ -80,7 +83,8 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
             }
 
             var repository = Open(target, unit.Repository);
-            var expired = await repository.FindExpiredAsync(own[^1], target.Settings, cancellationToken);
+            var retention = RetentionGuard.Of(store.Current, unit, target.Settings, now);
+            var expired = await repository.FindExpiredAsync(own[^1], retention, cancellationToken);
             var lost = SizeDrops.Spare(expired, SizeDrops.In(own, now));
             if (lost.Count > 0)
             {

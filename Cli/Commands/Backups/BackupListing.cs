@@ -14,8 +14,11 @@ internal static class BackupListing
     public static string NameOf(BackupInfo backup) => backup.Volume.Length > 0 ? backup.Volume : backup.Id;
 
     /// <summary>The name, and the node if it has one.</summary>
-    public static string TitleOf(BackupInfo backup) =>
-        backup.NodeName.Length > 0 ? $"{NameOf(backup)} on {backup.NodeName}" : NameOf(backup);
+    public static string TitleOf(BackupInfo backup)
+    {
+        var name = backup.Mode == BackupMode.Base ? $"{NameOf(backup)} (continuous)" : NameOf(backup);
+        return backup.NodeName.Length > 0 ? $"{name} on {backup.NodeName}" : name;
+    }
 
     public static void Write(TextWriter output, ListBackupsResponse list)
     {
@@ -36,6 +39,7 @@ internal static class BackupListing
             WriteTable(output, list.Backups);
         }
 
+        RecoveryListing.Write(output, list.Backups);
         RestoreReport.WriteSetAside(output, list.SetAside);
         var details = list.Backups.SelectMany(DetailsOf)
             .Concat(list.Restores.Select(restore => $"Restore of {restore.Volume}: {ProgressOf(restore)}"))
@@ -59,7 +63,7 @@ internal static class BackupListing
             table.Add(
                 NameOf(backup),
                 backup.NodeName,
-                backup.Preset.Length > 0 ? backup.Preset : BackupNames.WordOf(backup.Mode),
+                ModeOf(backup),
                 good is null ? "never" : Text.Time(good.Snapshot?.Time),
                 good?.Snapshot is null ? "" : Text.Size(good.Snapshot.SizeBytes),
                 good is null ? "" : Text.Size(good.AddedBytes),
@@ -182,6 +186,13 @@ internal static class BackupListing
         _ => "never",
     };
 
+    private static string ModeOf(BackupInfo backup) => backup switch
+    {
+        { Mode: BackupMode.Base } => "continuous",
+        { Preset.Length: > 0 } => backup.Preset,
+        _ => BackupNames.WordOf(backup.Mode),
+    };
+
     private static string SpanOf(Duration? span) => span is null ? "" : Text.Span(span);
 
     private static string StatusOf(BackupInfo backup) => backup switch
@@ -192,6 +203,7 @@ internal static class BackupListing
         { Status.IsRequested: true } => "requested",
         { Status.Error.Length: > 0 } => "failed",
         { Status.VerifyError.Length: > 0 } => "verification failed",
+        { StreamState: not ("" or "streaming") } => backup.StreamState,
         { Status.LastGood: null } => "no backup",
         { Status.Health.IsSuspect: true } => "needs a check",
         { Status: { Health: { } health, LastGood.Snapshot.Id: var id } }
@@ -200,6 +212,7 @@ internal static class BackupListing
         { Status.LastGood.Dump.PipelineWarning.Length: > 0 } => "unchecked pipeline",
         { Status.LastGood.Snapshot.NestedVolumes.Count: > 0 } => "incomplete",
         { Status.LastGood.Snapshot.Contents: { Omitted.Count: > 0 } or { Rounded.Count: > 0 } } => "incomplete",
+        { StreamState.Length: > 0 } => backup.StreamState,
         _ => "ok",
     };
 
@@ -207,9 +220,14 @@ internal static class BackupListing
     {
         var title = TitleOf(backup);
         var status = backup.Status;
+        foreach (var note in backup.RecoveryPoint?.Notes ?? [])
+        {
+            yield return $"{title}: {note}";
+        }
+
         if (backup.Exclusion.Length > 0)
         {
-            yield return $"{title}: not backed up: {backup.Exclusion}";
+            yield return $"{title}: {(backup.Mode == BackupMode.Base ? "" : "not backed up: ")}{backup.Exclusion}";
             yield break;
         }
 

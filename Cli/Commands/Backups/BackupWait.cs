@@ -41,6 +41,11 @@ internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
             }
 
             var warnings = error.Length > 0 ? [] : BackupListing.WarningsOf(backup.Status);
+            if (backup.Status.LastGood?.Snapshot?.Wal?.Server.UnloggedTables is { Count: > 0 } tables)
+            {
+                warnings = warnings.Append($"unlogged tables return empty from WAL: {string.Join(", ", tables)}");
+            }
+
             foreach (var fault in warnings.Concat(CheckCommand.FaultsOf(backup.Status.Health)))
             {
                 await globals.Error.WriteLineAsync($"Warning: {title}: {fault}");

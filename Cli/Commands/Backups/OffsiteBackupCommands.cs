@@ -34,6 +34,11 @@ internal static class OffsiteBackupCommands
         return new BackupControl.BackupControlClient(globals.Connect(result));
     }
 
+    /// <exception cref="CommandException">A manager would ignore a flag of continuous or frequent backups.</exception>
+    public static Task RequireContinuousAsync(
+        GlobalOptions globals, ParseResult result, CancellationToken cancellationToken) =>
+        CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.ContinuousBackups], cancellationToken);
+
     public static Argument<string[]> NamesArgument() => new("NAME")
     {
         Description = "a volume, state or images; all by default",
@@ -71,6 +76,11 @@ internal static class OffsiteBackupCommands
             if (request.Settings.CheckSchedule.Length > 0)
             {
                 await CheckCommand.RequireSupportAsync(globals, result, cancellationToken);
+            }
+
+            if (request.Settings is { Continuous: true } or { HasKeepHourly: true })
+            {
+                await RequireContinuousAsync(globals, result, cancellationToken);
             }
 
             var present = await client.ListBackupsAsync(new ListBackupsRequest(), cancellationToken: cancellationToken);
@@ -130,6 +140,11 @@ internal static class OffsiteBackupCommands
                 }
 
                 BackupListing.WriteSnapshots(globals.Output, found.Snapshots);
+                foreach (var range in found.Ranges)
+                {
+                    await globals.Output.WriteLineAsync($"--before is exact from {RecoveryListing.RangeOf(range)}.");
+                }
+
                 return;
             }
 

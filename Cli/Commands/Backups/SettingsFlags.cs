@@ -37,6 +37,18 @@ internal sealed class SettingsFlags
             + "on if backups were off, otherwise unchanged by default",
     };
 
+    private readonly Option<bool?> _continuous = new("--continuous")
+    {
+        Description = "stream the WAL of every PostgreSQL to a second node and to the target; "
+            + "off if backups were off, otherwise unchanged by default",
+    };
+
+    private readonly Option<int> _hourly = new("--keep-hourly")
+    {
+        Description = "number of hours to keep one backup of; "
+            + "until it is given, 24 for what is backed up more often than hourly",
+    };
+
     private readonly Option<int> _last = Keep("--keep-last", "number of latest backups to keep", 10);
     private readonly Option<int> _daily = Keep("--keep-daily", "number of days to keep one backup of", 7);
     private readonly Option<int> _weekly = Keep("--keep-weekly", "number of weeks to keep one backup of", 4);
@@ -51,6 +63,8 @@ internal sealed class SettingsFlags
 
         command.Add(_checkSchedule);
         command.Add(_bindMounts);
+        command.Add(_continuous);
+        command.Add(_hourly);
     }
 
     public BackupSettings Read(ParseResult result)
@@ -59,6 +73,16 @@ internal sealed class SettingsFlags
         if (result.GetValue(_bindMounts) is { } bindMounts)
         {
             settings.BindMounts = bindMounts;
+        }
+
+        if (result.GetValue(_continuous) is { } continuous)
+        {
+            settings.Continuous = continuous;
+        }
+
+        if (SpecFlags.IsGiven(result, _hourly))
+        {
+            settings.KeepHourly = CountOf(result, _hourly);
         }
 
         return settings;

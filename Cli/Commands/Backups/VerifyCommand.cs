@@ -97,6 +97,7 @@ internal static class VerifyCommand
         var backup = $"backup {BackupNames.ShortId(good)} of {Text.Time(good.Time)} ({Text.Size(good.SizeBytes)})";
         return (good.Mode, loads) switch
         {
+            (BackupMode.Base, _) => $"verified base {backup}, and replayed its WAL up to {Text.Time(good.Wal?.Until)}",
             (BackupMode.Command, true) => $"verified {backup}, and loaded the dump into a scratch task"
                 + string.Concat(good.Unproven.Select(gap => $"{Environment.NewLine}  not tested: {gap}")),
             (BackupMode.Command, false) => $"verified {backup}: only the dump's checksums; --load also loads it",

@@ -41,6 +41,10 @@ public static class BackupCommands
         {
             command.MergeFrom(DumpOf(view, job[0]));
         }
+        else if (command.Mode == BackupMode.Base)
+        {
+            BaseBackups.Complete(view, job[0], command);
+        }
 
         return command;
     }

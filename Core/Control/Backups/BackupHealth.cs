@@ -86,7 +86,7 @@ public static class BackupHealth
         var failed = view.All<VolumeRestore>()
             .Where(restore => restore.Progress is { Outcome: RestoreProgress.Types.Outcome.Failed })
             .Where(restore => restore.Snapshot is not null && restore.Progress.EndedAt?.Seconds >= last)
-            .Select(restore => BackupNames.RepositoryOf(restore.Progress.BackupOf));
+            .Select(restore => BackupNames.RepositoryOf(restore.Progress.BackupOf, restore.Snapshot.Mode));
         return Of(view, repository).IsSuspect || failed.Contains(repository);
     }
 

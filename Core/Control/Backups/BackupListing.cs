@@ -24,13 +24,15 @@ public static class BackupListing
             IsRecovering = recovery is { IsDone: false },
             IsRehearsal = recovery is { IsRehearsal: true },
         };
-        foreach (var unit in BackupUnits.Of(view))
+        foreach (var unit in BackupUnits.WithBases(view))
         {
             var status = view.Find<BackupRecord>(unit.Id) ?? new BackupRecord { Id = unit.Id };
             var isScheduled = target is not null && unit.Exclusion.Length == 0 && !response.IsRehearsal;
 
             // Without a task, the mode only says how the files would be copied.
             var last = unit.IsVolume && unit.Services.All(MountUser.IsAtRest) ? status.LastGood : null;
+            var isBase = unit.Mode == BackupMode.Base;
+            var hasData = target is not null && unit.IsVolume && !isBase && unit.NodeId.Length > 0;
             response.Backups.Add(new BackupInfo
             {
                 Id = unit.Id,
@@ -43,6 +45,8 @@ public static class BackupListing
                 NextDue = isScheduled ? BackupTimes.DueAt(unit, status, target!.Settings, now)?.ToTimestamp() : null,
                 Exclusion = unit.Exclusion,
                 NestedPaths = { unit.NestedPaths },
+                RecoveryPoint = hasData ? WalStatus.RecoveryPointOf(view, unit, now) : null,
+                StreamState = isBase ? WalStatus.WordOf(view, BaseBackups.StreamOf(view, unit), now) : "",
             });
         }
 

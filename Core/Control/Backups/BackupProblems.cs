@@ -26,12 +26,14 @@ public static class BackupProblems
             return symptoms;
         }
 
-        var units = BackupUnits.Of(view).FindAll(unit => unit.Mode != BackupMode.Off);
+        var units = BackupUnits.WithBases(view).FindAll(unit => unit.Mode != BackupMode.Off);
         if (view.Find<BackupTarget>(BackupTarget.RowId) is { } target)
         {
             symptoms.AddRange(units.Select(unit => Of(view, unit, target.Settings, now)).OfType<Symptom>());
             var included = units.FindAll(unit => unit.Exclusion.Length == 0);
             symptoms.AddRange(RepositoryProblems.Of(view, target, included, now));
+            symptoms.AddRange(units.Select(unit => WalProblems.Of(view, unit, units, now)).OfType<Symptom>());
+            included.RemoveAll(unit => unit.Mode == BackupMode.Base);
             symptoms.AddRange(included.Select(unit => CoverageProblems.OfMountPoints(view, unit)).OfType<Symptom>());
             symptoms.AddRange(included.Select(unit => DumpCoverage.ProblemOf(view, unit)).OfType<Symptom>());
             symptoms.AddRange(included.Select(unit => LimitProblems.Of(view, unit)).OfType<Symptom>());
@@ -65,6 +67,11 @@ public static class BackupProblems
 
     private static Symptom? Of(StoreView view, BackupUnit unit, BackupSettings settings, DateTimeOffset now)
     {
+        if (unit.Gap == BackupGap.NotStreamed || BaseBackups.LacksStream(view, unit))
+        {
+            return null;
+        }
+
         if (unit.Exclusion.Length > 0)
         {
             return CoverageProblems.Of(unit, settings);
@@ -122,7 +129,7 @@ public static class BackupProblems
             return SymptomOf(unit, ProblemKinds.BackupFailed, Severity.Advice, cause, retry);
         }
 
-        return unit.IsVolume && status.LastGood is null
+        return unit is { IsVolume: true, Mode: not BackupMode.Base } && status.LastGood is null
             ? SymptomOf(unit, ProblemKinds.NoBackup, Severity.Advice, "it has no backup yet", run)
             : null;
 

@@ -64,6 +64,11 @@ public static class BackupQueue
         StoreView view, BackupUnit unit, BackupSettings settings, DateTimeOffset now)
     {
         var status = view.Find<BackupRecord>(unit.Id)!;
+        if (BaseBackups.Waits(view, unit, status, now))
+        {
+            return null;
+        }
+
         if (status.IsRequested)
         {
             return status.Meta.UpdatedAt?.ToDateTimeOffset() ?? now;
@@ -72,6 +77,7 @@ public static class BackupQueue
         var due = BackupTimes.DueAt(unit, status, settings, now);
         var first = BackupTimes.FirstOfSeries(status, BackupHealth.OwnSeries(view));
         due = first < due ? first : due;
+        due = BaseBackups.IsNeeded(view, unit, status, now) ? now : due;
         return due <= now && !IsBeingRestored(view, unit) ? due : null;
     }
 

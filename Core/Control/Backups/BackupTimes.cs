@@ -15,6 +15,8 @@ public static class BackupTimes
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMinutes(5);
     private static readonly Backoff Retries = new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1));
     private static readonly TimeSpan Grace = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MinBaseInterval = TimeSpan.FromHours(20);
+    private static readonly TimeSpan MaxBaseInterval = TimeSpan.FromDays(2);
 
     /// <summary>When the next attempt is due; null if this manager cannot read the schedule.</summary>
     public static DateTimeOffset? DueAt(
@@ -44,13 +46,15 @@ public static class BackupTimes
         BackupUnit unit, BackupRecord status, BackupSettings settings, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(status);
+        var period = PeriodOf(unit, settings, status.LastGood?.Snapshot.Time.ToDateTimeOffset() ?? now);
+        var grace = period < Grace ? period.Value : Grace;
         if (status.LastGood is not { } good)
         {
-            return CreationOf(status, now) + FirstDelay + Grace;
+            return CreationOf(status, now) + FirstDelay + grace;
         }
 
         var last = good.Snapshot.Time.ToDateTimeOffset();
-        return (Next(unit, settings, last) ?? last) + good.Duration.Or(TimeSpan.Zero) + Grace;
+        return (Next(unit, settings, last) ?? last) + good.Duration.Or(TimeSpan.Zero) + grace;
     }
 
     /// <summary>When an attempt is repeated after so many failures in a row.</summary>
@@ -79,6 +83,14 @@ public static class BackupTimes
     internal static DateTimeOffset? FirstOfSeries(BackupRecord status, long series) =>
         status.AttemptedAt?.Seconds < series ? DateTimeOffset.FromUnixTimeSeconds(series) + FirstDelay : null;
 
+    /// <summary>The time between a unit's next two backups; null if this manager cannot read the schedule.</summary>
+    internal static TimeSpan? PeriodOf(BackupUnit unit, BackupSettings settings, DateTimeOffset after) =>
+        Next(unit, settings, after) is { } next ? Next(unit, settings, next) - next : null;
+
+    /// <summary>Whether a unit is backed up more often than hourly, at least in some hours.</summary>
+    internal static bool IsFrequent(BackupUnit unit, BackupSettings settings, DateTimeOffset now) =>
+        PeriodOf(unit, settings, now) < Grace || PeriodOf(unit, settings, Next(unit, settings, now) ?? now) < Grace;
+
     internal static bool IsPauseLimit(TimeSpan? limit) =>
         limit >= TimeSpan.FromSeconds(1) && limit <= TimeSpan.FromMinutes(10);
 
@@ -102,7 +114,15 @@ public static class BackupTimes
     private static DateTimeOffset? Next(BackupUnit unit, BackupSettings settings, DateTimeOffset after)
     {
         var own = BackupLabels.ValueOf(unit.Service?.Spec, BackupNames.ScheduleLabel);
-        return Next(own.Length > 0 ? own : settings.Schedule, settings.TimeZone, after);
+        var cron = own.Length > 0 ? own : settings.Schedule;
+        if (unit.Mode != BackupMode.Base)
+        {
+            return Next(cron, settings.TimeZone, after);
+        }
+
+        // A base backup only bounds the time of a replay.
+        var next = Next(cron, settings.TimeZone, after + MinBaseInterval);
+        return next < after + MaxBaseInterval ? next : after + MaxBaseInterval;
     }
 
     internal static DateTimeOffset? Next(string cron, string timeZone, DateTimeOffset after)

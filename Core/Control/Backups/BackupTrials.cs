@@ -17,7 +17,7 @@ public static class BackupTrials
     /// <summary>The unit to try now, or null. The one that has waited longest comes first.</summary>
     public static BackupUnit? Next(StoreView view, DateTimeOffset now)
     {
-        var units = BackupUnits.Of(view);
+        var units = BackupUnits.WithBases(view);
         var present = now.ToTimestamp();
         var due =
             from unit in units
@@ -34,14 +34,15 @@ public static class BackupTrials
     public static string? RivalOf(StoreView view, BackupUnit unit, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(unit);
-        return RivalOf(view, unit, BackupUnits.Of(view), now);
+        return RivalOf(view, unit, BackupUnits.WithBases(view), now);
     }
 
     /// <summary>Whether the unit's backups get trials.</summary>
     public static bool IsWanted(BackupUnit unit)
     {
         ArgumentNullException.ThrowIfNull(unit);
-        return unit.Exclusion.Length == 0 && (BackupLabels.TrialOf(unit.Service?.Spec) ?? unit.Preset.Length > 0);
+        var isUsual = unit.Preset.Length > 0 || unit.Mode == BackupMode.Base;
+        return unit.Exclusion.Length == 0 && (BackupLabels.TrialOf(unit.Service?.Spec) ?? isUsual);
     }
 
     /// <summary>The writes that note successful restores in the records of their backups.</summary>
@@ -53,7 +54,7 @@ public static class BackupTrials
             where row.Progress is { Outcome: Outcome.Succeeded, Source: Source.Snapshot, EndedAt: not null }
             where row is { Snapshot: not null, Progress.Content: RestoreContent.Restored }
             where row.Snapshot.Mode != BackupMode.Command || row.Progress.LoadsDump
-            let id = $"{BackupNames.RepositoryOf(row.Progress.BackupOf)}/{row.Snapshot.Owner}"
+            let id = $"{BackupNames.RepositoryOf(row.Progress.BackupOf, row.Snapshot.Mode)}/{row.Snapshot.Owner}"
             let record = view.Find<BackupRecord>(id)
             where record is not null && row.Progress.EndedAt > (record.RestoredAt ?? record.Meta.CreatedAt)
             select new StoreTransaction().Update(new BackupRecord(record) { RestoredAt = row.Progress.EndedAt });
@@ -79,6 +80,7 @@ public static class BackupTrials
 
     private static string? RivalOf(StoreView view, BackupUnit unit, List<BackupUnit> units, DateTimeOffset now)
     {
+        var settings = BackupWrites.TargetIn(view).Settings;
         var isRestoring = view.All<VolumeRestore>().Where(VolumeRestores.IsActive)
             .Any(row => row.TargetNodeId == unit.NodeId || row.Volume == unit.Volume);
         if (isRestoring)
@@ -88,13 +90,16 @@ public static class BackupTrials
 
         // These need staging space, and the disk's speed while their tasks wait. Other backups run beside a trial.
         var staged = units.Where(other => other.Mode is BackupMode.Pause or BackupMode.Stop);
+
+        // Frequent ones would never let it end.
+        var hasYielded = view.Find<BackupRecord>(unit.Id)?.Trial is { WasPreempted: true };
+        staged = staged.Where(other => !hasYielded || !BackupTimes.IsFrequent(other, settings, now));
         if (staged.Any(other => other.NodeId == unit.NodeId && IsBackedUpNow(view, other)))
         {
             return "a backup";
         }
 
         // Pruning moves the data that the trial reads.
-        var settings = BackupWrites.TargetIn(view).Settings;
         var records = BackupHealth.RecordsOf(view, unit.Repository);
         return records.Exists(record => BackupHealth.IsCheckPending(view, record, settings, now)) ? "a check" : null;
     }

@@ -46,6 +46,9 @@ public sealed record BackupUnit(string Id, string Repository)
     /// <summary>Why it is not backed up.</summary>
     public BackupGap Gap { get; init; }
 
+    /// <summary>The cause of <see cref="BackupGap.NotStreamed"/>.</summary>
+    public string Refusal { get; init; } = "";
+
     /// <summary>The gap as text; empty if there is none.</summary>
     public string Exclusion => Gap switch
     {
@@ -58,6 +61,7 @@ public sealed record BackupUnit(string Id, string Repository)
         BackupGap.UnstableName => "its name depends on the node or the task",
         BackupGap.NoAffinity => "its service has the volume affinity none",
         BackupGap.ClusterVolume => "it is a cluster volume",
+        BackupGap.NotStreamed => $"it has only its scheduled backups, because {Refusal}",
         _ => "",
     };
 
@@ -72,6 +76,7 @@ public sealed record BackupUnit(string Id, string Repository)
     {
         BackupNames.State => "the cluster state",
         BackupNames.Images => "the image store",
+        _ when Mode == BackupMode.Base => $"{Volume} (continuous)",
         _ when LocalMounts.IsBind(Volume) => $"bind mount {Volume}",
         _ => $"volume {Volume}",
     };

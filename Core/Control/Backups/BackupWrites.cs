@@ -42,6 +42,11 @@ public sealed class BackupWrites(ISwarmStore store)
             ManagerCapabilities.Require(view, NodeCapabilities.BackupChecks);
         }
 
+        if (request.Settings is { Continuous: true } or { HasKeepHourly: true })
+        {
+            ManagerCapabilities.Require(view, NodeCapabilities.ContinuousBackups);
+        }
+
         RequireNoRehearsal(view);
         if (view.Find<BackupTarget>(BackupTarget.RowId)?.Access.Url != request.Access.Url)
         {
@@ -173,7 +178,7 @@ public sealed class BackupWrites(ISwarmStore store)
         {
             RequireNoRehearsal(view);
             var transaction = new StoreTransaction().RequireUnchanged(TargetIn(view));
-            ids = [.. Select(BackupUnits.Of(view), names).Select(unit => unit.Id)];
+            ids = [.. Select(BackupUnits.WithBases(view), names).Select(unit => unit.Id)];
             foreach (var id in ids)
             {
                 var stored = view.Find<BackupRecord>(id);
@@ -211,6 +216,9 @@ public sealed class BackupWrites(ISwarmStore store)
             }
         }
 
+        // A base backup needs a running server.
+        units.RemoveAll(unit => unit is { Mode: BackupMode.Base, Service: { } server } && MountUser.IsAtRest(server));
+        repositories.AddRange(repositories.ConvertAll(repository => BackupNames.WalPrefix + repository));
         return units.Where(
             unit => unit.Exclusion.Length == 0 && (names.Count == 0 || repositories.Contains(unit.Repository)));
     }
@@ -222,6 +230,7 @@ public sealed class BackupWrites(ISwarmStore store)
             transaction.Remove(status);
         }
 
+        WalChains.Abandon(transaction, view);
         return RetentionGuard.Remember(transaction, view);
     }
 
@@ -255,7 +264,7 @@ public sealed class BackupWrites(ISwarmStore store)
         }
 
         uint[] kept = [settings.KeepLast, settings.KeepDaily, settings.KeepWeekly, settings.KeepMonthly];
-        if (settings.KeepLast == 0 || kept.Max() > MaxKept)
+        if (settings.KeepLast == 0 || kept.Max() > MaxKept || settings.KeepHourly > MaxKept)
         {
             return $"retention: keep-last must be at least 1, and each number at most {MaxKept}";
         }

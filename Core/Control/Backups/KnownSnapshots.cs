@@ -19,6 +19,16 @@ public static class KnownSnapshots
             earlier.Select(s => new BackupSnapshot { Id = s.Id, Time = s.Time, Run = s.Run, Mode = s.Mode }));
     }
 
+    /// <summary>Its snapshots, and the newest point of its continuous backups that outlives a node.</summary>
+    internal static List<BackupSnapshot> Without(
+        StoreView view, string nodeId, string volume, IReadOnlyList<string> owners)
+    {
+        var points = ReplayRules.StreamsOf(view, volume)
+            .Where(row => owners.Contains(row.Owner))
+            .Select(row => WalStatus.NewestWithout(view, row, nodeId));
+        return [.. Of(view, volume, owners).Concat(points.OfType<BackupSnapshot>()).OrderBy(point => point.Time)];
+    }
+
     /// <summary>Oldest first, with the damaged ones marked.</summary>
     internal static List<BackupSnapshot> Of(StoreView view, string volume, IEnumerable<string> owners)
     {

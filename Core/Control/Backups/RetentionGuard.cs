@@ -9,6 +9,16 @@ namespace SwarmOrleans.Control.Backups;
 public static class RetentionGuard
 {
     private const int MaxRemembered = 16;
+    private const uint FrequentHours = 24;
+
+    /// <summary>A unit's retention. The last ten of frequent backups would span less than an hour.</summary>
+    public static BackupSettings Of(StoreView view, BackupUnit unit, BackupSettings settings, DateTimeOffset now)
+    {
+        // The state follows every volume.
+        var units = unit.IsVolume ? [unit] : BackupUnits.Of(view);
+        var isFrequent = units.Exists(other => BackupTimes.IsFrequent(other, settings, now));
+        return settings.HasKeepHourly || !isFrequent ? settings : new(settings) { KeepHourly = FrequentHours };
+    }
 
     /// <summary>Whether the target's backups may have been kept by a longer retention, which is not known.</summary>
     public static bool IsInDoubt(StoreView view, EnableBackupsRequest request)
@@ -47,6 +57,11 @@ public static class RetentionGuard
             return wanted;
         }
 
+        if (kept.HasKeepHourly && !wanted.HasKeepHourly)
+        {
+            wanted = new BackupSettings(wanted) { KeepHourly = kept.KeepHourly };
+        }
+
         var chosen = ExplicitIn(request);
         return new BackupSettings(wanted)
         {
@@ -81,6 +96,10 @@ public static class RetentionGuard
                 KeepWeekly = target.Settings.KeepWeekly,
                 KeepMonthly = target.Settings.KeepMonthly,
             });
+            if (target.Settings.HasKeepHourly)
+            {
+                all[^1].KeepHourly = target.Settings.KeepHourly;
+            }
         }
 
         return all;

@@ -21,7 +21,7 @@ public static class SizeDrops
     {
         var kept = new List<SizeDrop>();
         var own = snapshots.Where(s => s is { IsForeign: false, IsDamaged: false, Mode: not BackupMode.Unspecified });
-        foreach (var slot in own.Where(snapshot => !snapshot.IsFallback).GroupBy(snapshot => snapshot.Owner))
+        foreach (var slot in own.Where(s => s is { IsFallback: false, Wal: null }).GroupBy(snapshot => snapshot.Owner))
         {
             var drops = DropsOf(slot).Where(drop => drop.KeptUntil.ToDateTimeOffset() > now).ToList();
             var largest = drops.OrderByDescending(drop => drop.Before.SizeBytes).Take(MaxLargest);

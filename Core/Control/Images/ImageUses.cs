@@ -11,6 +11,7 @@ public sealed class ImageUses(StoreView view)
         .SelectMany(service => SpecsOf(view, service))
         .Concat(ReleaseFacts.KeptSpecs(view))
         .Concat(UpgradeFacts.KeptSpecs(view))
+        .Concat(WalFacts.KeptSpecs(view))
         .Where(spec => spec.Task?.Container is not null)
         .Select(spec => (
             Key: KeyOf(spec.Task.Container.Image),
@@ -59,7 +60,8 @@ public sealed class ImageUses(StoreView view)
             : task.Id == taskId && task.Spec?.Container?.Image == image);
 
     private static IEnumerable<SwarmTask> LiveTasksOf(StoreView view, string nodeId) =>
-        view.Tasks.OfNode(nodeId).Where(task => task.Status?.State is >= TaskState.Assigned and <= TaskState.Running);
+        view.Tasks.OfNode(nodeId).Where(task => task.Status?.State is >= TaskState.Assigned and <= TaskState.Running)
+            .Concat(WalFacts.PullsOf(view, nodeId));
 
     // An engine has the digest as a tag.
     private bool IsUsedCopy(string reference) => SwarmImage.Of(reference) is { Tag: { } tag } named

@@ -78,6 +78,7 @@ public static class PromotionRules
             ? "the swarm"
         : capability == NodeCapabilities.BackupChecks && BackupHealth.NeedsCapableManagers(view)
             ? "the swarm"
+        : capability == NodeCapabilities.ContinuousBackups && WalSources.NeedCapableManagers(view) ? "the swarm"
         : capability == NodeCapabilities.ReversibleMoves && MoveSwaps.Open(view).Any() ? "a volume move"
         : capability == NodeCapabilities.DatabaseUpgrades && UpgradeFacts.KeptSpecs(view).Any()
             ? "the swarm"

@@ -14,6 +14,7 @@ internal static class ProblemKinds
     public const string BackupDamaged = "backup-damaged";
     public const string BackupConflict = "backup-conflict";
     public const string BackupLimit = "backup-limit";
+    public const string BackupStream = "backup-stream";
     public const string NoRestic = "no-restic";
     public const string BackupsOff = "backups-off";
     public const string BackupOverdue = "backup-overdue";

@@ -17,6 +17,7 @@ internal sealed class RestoreJobs(
     BackupWrites backups,
     RestorePlanner planner,
     LegacyRestoreRunner legacy,
+    WalRestores wal,
     TimeProvider time)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
@@ -88,7 +89,8 @@ internal sealed class RestoreJobs(
     private static bool AwaitsCheck(StoreView view, VolumeRestore row) =>
         row is { IsRecovery: true, Stage: Stage.Waiting, Error.Length: > 0 }
         && view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: false }
-        && BackupHealth.RecordsOf(view, BackupNames.RepositoryOf(row.Volume)).Exists(r => r.CheckRequest is not null);
+        && BackupHealth.RecordsOf(view, BackupNames.RepositoryOf(row.Volume, row.Snapshot?.Mode ?? default))
+            .Exists(record => record.CheckRequest is not null);
 
     private async Task<RestoreReply> SendAsync(
         VolumeRestore row, RestoreCommand command, CancellationToken cancellationToken)
@@ -98,7 +100,7 @@ internal sealed class RestoreJobs(
             var target = BackupWrites.TargetIn(store.Current);
             var item = new BackupItem { Volume = row.Progress.BackupOf, Snapshot = row.Snapshot };
             item.Password = await repositories.PasswordAsync(
-                target, BackupNames.RepositoryOf(item.Volume), cancellationToken);
+                target, BackupNames.RepositoryOf(item.Volume, row.Snapshot.Mode), cancellationToken);
             command.Backup = new BackupCommand(command.Backup) { Access = target.Access, Items = { item } };
         }
 
@@ -107,11 +109,16 @@ internal sealed class RestoreJobs(
         {
             try
             {
+                if (command.Backup is { Items: [{ Snapshot.Replay: not null } point] })
+                {
+                    point.Snapshot = await wal.CompleteAsync(point.Volume, row.Snapshot, cancellationToken);
+                }
+
                 return await agents.RunAsync(row.TargetNodeId, command, cancellationToken);
             }
             catch (ResticException e) when (e.IsAboutRepository)
             {
-                await SuspectAsync(row.Progress.BackupOf, cancellationToken);
+                await SuspectAsync(row, cancellationToken);
                 throw new NodeStreamException(
                     $"{e.Message}; backup {BackupNames.ShortId(row.Snapshot)} may be damaged: choose an earlier one "
                     + $"by its ID in \"swarmctl backup ls {row.Progress.BackupOf}\". "
@@ -131,10 +138,11 @@ internal sealed class RestoreJobs(
     }
 
     // The check finds which snapshots are damaged, and keeps the next backup from relying on them.
-    private Task SuspectAsync(string volume, CancellationToken cancellationToken)
+    private Task SuspectAsync(VolumeRestore row, CancellationToken cancellationToken)
     {
         var target = BackupWrites.TargetIn(store.Current);
-        return backups.UpdateAsync(target, BackupNames.RepositoryOf(volume), Suspect, cancellationToken);
+        var name = BackupNames.RepositoryOf(row.Progress.BackupOf, row.Snapshot.Mode);
+        return backups.UpdateAsync(target, name, Suspect, cancellationToken);
 
         static void Suspect(BackupRecord record)
         {

@@ -17,6 +17,7 @@ internal sealed class RestorePlanner(
     RestoreWrites writes,
     DumpPlanner dumps,
     MachineProbes machines,
+    WalRestores wal,
     IIdSource ids,
     TimeProvider time)
 {
@@ -113,16 +114,24 @@ internal sealed class RestorePlanner(
             Hint = "--from-backup ID",
         };
         var plan = new RestorePlan { DiscardsFormer = request.DiscardsFormer };
-        var own = await ReadAsync(row, wanted, cancellationToken);
-        var named = new StartRestoreRequest { Snapshots = { request.Snapshot } };
+        var named = new StartRestoreRequest { Snapshots = { request.Snapshot }, Before = request.Before };
+        var own = await ReadAsync(row, wanted, named, cancellationToken);
         var (_, choice, snapshots) = await FollowMoveAsync(view, own, named, plan, cancellationToken);
+        var isLatest = SnapshotChoice.Latest.Equals(request.Snapshot, StringComparison.OrdinalIgnoreCase);
+        if (request.Before is not null)
+        {
+            snapshots = choice.Before(snapshots, request.Before, isLatest);
+        }
+
         var snapshot = choice.From(snapshots, request.Snapshot);
-        if (SnapshotChoice.Latest.Equals(request.Snapshot, StringComparison.OrdinalIgnoreCase))
+        ReplayRules.RequireReachable(row, snapshot, ReplayRules.CommandOf(view, request));
+        if (isLatest)
         {
             plan.Warnings.AddRange(choice.DoubtsAbout(snapshots, snapshot));
         }
 
         var rows = await CompleteAsync(row, snapshot, plan, cancellationToken);
+        ReplayRules.NoteUnused(view, row, named, plan);
         await machines.WarnAsync(view, [rows], cancellationToken);
         return (await writes.BeginAsync(rows, cancellationToken))[0];
     }
@@ -131,7 +140,9 @@ internal sealed class RestorePlanner(
     public async Task<StoreTransaction> BeginRecoveryAsync(VolumeRestore waiting, CancellationToken cancellationToken)
     {
         var wanted = VolumeRestores.ChoiceOf(store.Current, waiting);
-        var (_, choice, snapshots) = await ReadAsync(waiting, wanted, cancellationToken);
+        var newest = new StartRestoreRequest { Newest = true };
+        newest.Before = store.Current.Find<Recovery>(Recovery.RowId)?.Before;
+        var (_, choice, snapshots) = await ReadAsync(waiting, wanted, newest, cancellationToken);
         var view = store.Current;
         var recovery = view.Find<Recovery>(Recovery.RowId);
         var eligible = snapshots.Where(s => s.Time.Seconds <= (recovery?.Before?.Seconds ?? long.MaxValue)).ToList();
@@ -182,7 +193,7 @@ internal sealed class RestorePlanner(
     {
         var view = store.Current;
         List<VolumeRestore> rows = [row];
-        if (snapshot.Contents?.FilesBytes > 0)
+        if (snapshot.Contents?.FilesBytes > 0 || snapshot.Replay is not null)
         {
             RestoreRows.RequireReversible(view, row.TargetNodeId);
         }
@@ -227,7 +238,8 @@ internal sealed class RestorePlanner(
         var candidates = new List<RestoreCandidates>();
         foreach (var chunk in rows.Where(row => row.Progress.Source == Source.Snapshot).Chunk(MaxReads))
         {
-            foreach (var own in await Task.WhenAll(chunk.Select(r => ReadAsync(r, ChoiceOf(r), cancellationToken))))
+            var reads = chunk.Select(row => ReadAsync(row, ChoiceOf(row), request, cancellationToken));
+            foreach (var own in await Task.WhenAll(reads))
             {
                 candidates.Add(await FollowMoveAsync(view, own, request, plan, cancellationToken));
             }
@@ -254,7 +266,7 @@ internal sealed class RestorePlanner(
         {
             try
             {
-                former.Add(await ReadAsync(own.Row, own.Choice with { Volume = path }, cancellationToken));
+                former.Add(await ReadAsync(own.Row, own.Choice with { Volume = path }, wanted, cancellationToken));
             }
             catch (Exception e) when (BackupOutcome.IsExpected(e) && !cancellationToken.IsCancellationRequested)
             {
@@ -269,10 +281,11 @@ internal sealed class RestorePlanner(
     }
 
     private async Task<RestoreCandidates> ReadAsync(
-        VolumeRestore row, SnapshotChoice choice, CancellationToken cancellationToken)
+        VolumeRestore row, SnapshotChoice choice, StartRestoreRequest request, CancellationToken cancellationToken)
     {
         var target = BackupWrites.TargetIn(store.Current);
         var list = await repositories.ReadAsync(target, BackupNames.RepositoryOf(choice.Volume), cancellationToken);
-        return new RestoreCandidates(row, choice with { UnreadableIds = list.UnreadableIds }, list.Complete);
+        var scheduled = new RestoreCandidates(row, choice with { UnreadableIds = list.UnreadableIds }, list.Complete);
+        return await wal.AddPointsAsync(scheduled, request, cancellationToken);
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Backups;
@@ -19,6 +20,7 @@ internal sealed class FromBackupFlags(GlobalOptions globals)
         Description = "take the backup of this other volume or bind mount, which stays as it is",
     };
 
+    private readonly Option<string?> _before = ProjectRestoreCommand.BeforeOption();
     private readonly Option<bool> _skip = ProjectRestoreCommand.SkipOption();
 
     public void AddTo(Command command)
@@ -26,12 +28,13 @@ internal sealed class FromBackupFlags(GlobalOptions globals)
         command.Add(_backup);
         command.Add(_origin);
         command.Add(_skip);
+        command.Add(_before);
     }
 
     /// <exception cref="CommandException">A flag would have no effect.</exception>
     public bool AreGiven(ParseResult result)
     {
-        var isGiven = result.GetValue(_backup) is not null;
+        var isGiven = (result.GetValue(_backup) ?? result.GetValue(_before)) is not null;
         if (!isGiven && HasNewerFlags(result))
         {
             throw new CommandException($"{_origin.Name} and {_skip.Name} need {_backup.Name}");
@@ -56,7 +59,7 @@ internal sealed class FromBackupFlags(GlobalOptions globals)
         var request = new RestoreFromBackupRequest
         {
             Volume = volume.Volume,
-            Snapshot = result.GetValue(_backup),
+            Snapshot = result.GetValue(_backup) ?? "latest",
             NodeId = volume.NodeId,
             FromNodeId = volume.FromNodeId,
             Force = volume.Force,
@@ -64,6 +67,12 @@ internal sealed class FromBackupFlags(GlobalOptions globals)
             BackupOf = result.GetValue(_origin) ?? "",
             SkipsUnreadable = result.GetValue(_skip),
         };
+        if (result.GetValue(_before) is { } before)
+        {
+            request.Before = Timestamps.Parse(_before.Name, before, TimeProvider.System.GetUtcNow());
+            await OffsiteBackupCommands.RequireContinuousAsync(globals, result, cancellationToken);
+        }
+
         var restore = await client.RestoreFromBackupAsync(request, cancellationToken: cancellationToken);
         RestoreReport.WriteWarnings(globals.Error, restore);
         if (restore.Progress is null)

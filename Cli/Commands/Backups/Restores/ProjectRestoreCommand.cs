@@ -23,10 +23,8 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
     private readonly Option<string?> _node =
         LocalVolumeClient.NodeOption("node that gets the data of dead nodes; by default the manager chooses");
 
-    private readonly Option<string?> _before = new("--before")
-    {
-        Description = "use no backup after this time, such as 2030-01-01T12:00:00Z, or 24h for a day ago",
-    };
+    private readonly Option<string?> _before = BeforeOption();
+    private readonly Option<bool> _newest = NewestOption();
 
     private readonly Option<string[]> _backups = new("--backup")
     {
@@ -38,6 +36,17 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
     private readonly Option<bool> _discard = SetAsideCommands.DiscardOption();
     private readonly Option<bool> _skip = SkipOption();
 
+    public static Option<string?> BeforeOption() => new("--before")
+    {
+        Description = "use no backup after this time, such as 2030-01-01T12:00:00Z, or 24h for a day ago; "
+            + "continuous backups restore exactly the earlier commits",
+    };
+
+    public static Option<bool> NewestOption() => new("--newest")
+    {
+        Description = "give each volume its newest data, and not that of the last run that has them all",
+    };
+
     public static Option<bool> SkipOption() => new("--skip-unreadable")
     {
         Description = "use the latest intact backup if a later one may be damaged or unreadable",
@@ -48,7 +57,7 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
         var command = new Command(
             "restore", "Restore the data of a project or a dead node, and set aside what it replaces")
         {
-            _project, _lostNode, _node, _before, _backups, _force, _dryRun, _discard, _skip,
+            _project, _lostNode, _node, _before, _newest, _backups, _force, _dryRun, _discard, _skip,
         };
         command.SetAction(RunAsync);
         return command;
@@ -58,6 +67,11 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
     {
         var request = await ReadAsync(result, cancellationToken);
         var client = await SetAsideCommands.ConnectAsync(globals, result, cancellationToken);
+        if (request.Newest)
+        {
+            await OffsiteBackupCommands.RequireContinuousAsync(globals, result, cancellationToken);
+        }
+
         var list = await client.StartRestoreAsync(request, cancellationToken: cancellationToken);
         var rows = list.Volumes;
         var output = globals.IsJson(result) ? globals.Error : globals.Output;
@@ -147,6 +161,7 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
             DiscardsFormer = result.GetValue(_discard),
             SkipsUnreadable = result.GetValue(_skip),
             SeparatesProjects = true,
+            Newest = result.GetValue(_newest),
             DryRun = result.GetValue(_dryRun) || !result.GetValue(_force),
         };
     }

@@ -1,3 +1,5 @@
+using System.Globalization;
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using Outcome = SwarmOrleans.Contracts.RestoreProgress.Types.Outcome;
@@ -11,7 +13,7 @@ internal static class RestoreReport
 {
     private const int ShortIdLength = 8;
 
-    public static void WritePlan(TextWriter output, IEnumerable<VolumeRestore> rows, DateTimeOffset now)
+    public static void WritePlan(TextWriter output, IReadOnlyList<VolumeRestore> rows, DateTimeOffset now)
     {
         var table = new TextTable("Name", "Node", "Backup", "Time", "Age", "Size", "Present data");
         foreach (var row in rows.Where(row => row.Snapshot is not null))
@@ -27,6 +29,13 @@ internal static class RestoreReport
         }
 
         table.WriteTo(output);
+        foreach (var row in rows.Where(row => row.Snapshot is not null))
+        {
+            if (RemarkOn(row) is { } remark)
+            {
+                output.WriteLine($"{row.Volume}: {remark}.");
+            }
+        }
     }
 
     public static void WriteWarnings(TextWriter error, VolumeRestore first)
@@ -121,6 +130,8 @@ internal static class RestoreReport
                 $"trying {ImageOf(first.Plan.Upgrade)} with the server's settings",
             Step.Installing when first.Progress.Source == Source.Upgrade =>
                 $"dumping with version {first.Plan.Upgrade.Former.Major}, loading with {first.Plan.Upgrade.Next.Major}",
+            Step.Downloading when rows.Exists(row => row is { Snapshot.Replay: not null, Progress.IsStepDone: false })
+                => $"downloading {open}, and replaying WAL",
             Step.Downloading when rows.Exists(row => row.Snapshot is not null) => $"downloading {open}",
             Step.Installing => $"installing {open}",
             Step.Loading when rows.Exists(row => row.IsLoadStarted) => $"loading the dump of {open}",
@@ -147,6 +158,18 @@ internal static class RestoreReport
         string[] parts = [step, row.Error.Length > 0 ? $"failed: {row.Error}" : "", row.Note, ContentOf(row)];
         return string.Join("; ", parts.Where(part => part.Length > 0));
     }
+
+    private static string? RemarkOn(VolumeRestore row) => row.Snapshot switch
+    {
+        { Replay.Before: { } before } => $"exactly the commits before {ExactTime(before)}",
+        { Replay.End: > 0, Wal.LastCommit: { } last } => $"the last commit that has arrived is of {ExactTime(last)}",
+        { Replay.End: > 0 } => "no commit has arrived since its base backup",
+        _ when row.Progress?.NewestTime is { } newest => $"--newest takes its data of {Text.Time(newest)}",
+        _ => null,
+    };
+
+    private static string ExactTime(Timestamp time) =>
+        time.ToDateTimeOffset().ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFF'Z'", CultureInfo.InvariantCulture);
 
     // Which content is in place.
     private static string ContentOf(VolumeRestore row)

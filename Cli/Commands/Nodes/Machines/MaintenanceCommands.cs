@@ -99,9 +99,10 @@ internal static class MaintenanceCommands
         var host = new Argument<string>("USER@HOST") { Description = DestinationHelp };
         var package = OptionalPackage();
         var force = new Option<bool>("--force", "-f") { Description = "accept the loss without asking" };
+        var newest = ProjectRestoreCommand.NewestOption();
         var command = new Command("replace", "Set a machine up in a dead node's place, and restore that node's data")
         {
-            name, host, package, force,
+            name, host, package, force, newest,
         };
         return WithAction(command, globals, async (result, run) =>
         {
@@ -111,7 +112,10 @@ internal static class MaintenanceCommands
                 SwarmOf(globals, result, run),
                 InventoryOf(globals, result, run),
                 question => result.GetValue(force) ? Task.CompletedTask : ConfirmAsync(globals, input, question, run),
-                first => new RestoreWait(globals, result).FinishAsync(first, run.Stopping));
+                first => new RestoreWait(globals, result).FinishAsync(first, run.Stopping))
+            {
+                TakesNewest = result.GetValue(newest),
+            };
             return await replacement.RunAsync(
                 RequireName(result.GetValue(name)!), SshUrl.Of(result.GetValue(host)!), result.GetValue(package));
         });

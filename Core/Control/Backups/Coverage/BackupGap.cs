@@ -32,4 +32,7 @@ public enum BackupGap
 
     /// <summary>A CSI plugin stores it.</summary>
     ClusterVolume,
+
+    /// <summary>For base backups: the server cannot be streamed.</summary>
+    NotStreamed,
 }

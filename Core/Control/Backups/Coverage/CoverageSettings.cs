@@ -5,7 +5,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Backups;
 
-/// <summary>Decides whether a swarm backs up bind mounts. Pure.</summary>
+/// <summary>Decides whether a swarm backs up bind mounts, and streams WAL. Pure.</summary>
 internal static class CoverageSettings
 {
     /// <summary>The settings to store. A swarm that has backups keeps its choice unless the request has one.</summary>
@@ -19,6 +19,8 @@ internal static class CoverageSettings
 
         var usual = view.Find<BackupTarget>(BackupTarget.RowId)?.Settings.BindMounts
             ?? ManagerCapabilities.AllSupport(view, NodeCapabilities.BindBackups);
-        return requested.HasBindMounts ? requested : new BackupSettings(requested) { BindMounts = usual };
+        var settings = requested.HasBindMounts ? requested : new BackupSettings(requested) { BindMounts = usual };
+        var wasContinuous = view.Find<BackupTarget>(BackupTarget.RowId) is { Settings.Continuous: true };
+        return wasContinuous && !settings.HasContinuous ? new BackupSettings(settings) { Continuous = true } : settings;
     }
 }

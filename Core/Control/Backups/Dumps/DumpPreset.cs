@@ -7,7 +7,7 @@ namespace SwarmOrleans.Control.Backups;
 internal sealed class DumpPreset(string name, string closingLine, DatabaseKind kind)
 {
     private readonly string _script =
-        ReadScript("common") + (name == "postgres" ? "" : ReadScript("mysql-common")) + ReadScript(name);
+        ReadScript("common") + ReadScript(name == "postgres" ? "postgres-login" : "mysql-common") + ReadScript(name);
 
     public static DumpPreset Postgres { get; } =
         new("postgres", "-- PostgreSQL database cluster dump complete", DatabaseKind.Postgres);
@@ -47,7 +47,7 @@ internal sealed class DumpPreset(string name, string closingLine, DatabaseKind k
         + $"search_path={Quote(DumpLabels.SearchPathOf(spec) ?? "")}\n"
         + _script;
 
-    private static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    public static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     public static string ReadScript(string file)
     {

@@ -89,13 +89,15 @@ internal sealed class LostNodeRemedy
         }
 
         // The target may have a common run that is older than the store knows, and the command would take that.
-        var chosen = rows.Where(row => row.Snapshot is not null && !row.IsReadOnly()).ToList();
+        var chosen = rows.Where(row => row.Snapshot is { Replay: null } && !row.IsReadOnly()).ToList();
         if (chosen.DistinctBy(row => row.Snapshot.Run).Count() > 1)
         {
             _flags.AddRange(
                 chosen.Where(row => row.ChangesNode()).Select(row => $" --backup {BackupNames.ShortId(row.Snapshot)}"));
         }
 
+        var withoutSpool = rows.Where(row => row.Snapshot?.Replay?.Before is not null);
+        _flags.AddRange(withoutSpool.Select(row => $" --backup {row.Snapshot.Id}"));
         if (all.Exists(volume => volume.Snapshots is [.., { IsDamaged: true }]))
         {
             _flags.Add(" --skip-unreadable");
@@ -116,8 +118,10 @@ internal sealed class LostNodeRemedy
         var earlier = EarlierVolumes.Of(_view, row).ConvertAll(Read);
         return EarlierVolumes.Choose(_view, Read(row.Volume), earlier, _request, part.Plan);
 
-        RestoreCandidates Read(string volume) =>
-            new(row, choice with { Volume = volume }, KnownSnapshots.Of(_view, volume, choice.Owners));
+        RestoreCandidates Read(string volume) => new(
+            row,
+            choice with { Volume = volume },
+            KnownSnapshots.Without(_view, _request.LostNodeId, volume, choice.Owners));
     }
 
     private Remedy Describe()
@@ -142,6 +146,8 @@ internal sealed class LostNodeRemedy
         return Remedy.Run(Purpose, commands)
             .Losing(string.Join(", and ", losses))
             .Noting($"it restores {RestoreRemedies.PlacesOf(restored)}")
+            .Noting(lost.Where(row => row.Snapshot.Replay is { Before: null })
+                .Select(row => $"{row.Volume} gets every commit that has arrived; --dry-run shows the last"))
             .Noting(_effects);
     }
 }

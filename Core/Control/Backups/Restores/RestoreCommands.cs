@@ -98,6 +98,8 @@ public static class RestoreCommands
     private static BackupCommand? BackupCommandOf(StoreView view, VolumeRestore row, Verb verb) => verb switch
     {
         Verb.Download when row.Progress.Source == Source.Remainder => null,
+        Verb.Download when row.Snapshot?.Replay is not null =>
+            WalCommands.Replay(view, row.Progress.BackupOf, row.Snapshot),
         Verb.Download when row.IsRecovery => new BackupCommand(),
         Verb.Download => new BackupCommand { ClosingLine = DumpLoaders.PresetOf(view, row)?.ClosingLine ?? "" },
         Verb.Load => VolumeRestores.LoadOf(view, row),

@@ -110,6 +110,11 @@ public static class RestoreRows
     {
         row.Snapshot = snapshot;
         row.Progress.RestoredTime = snapshot.Time;
+        if (snapshot.Replay is not null)
+        {
+            ReplayRules.Check(view, row, plan);
+        }
+
         if (snapshot.Mode != BackupMode.Command || row.IsReadOnly())
         {
             UpgradeUndos.RequireReadable(view, row, plan);

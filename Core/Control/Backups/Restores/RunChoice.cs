@@ -44,22 +44,34 @@ public static class RunChoice
                 .Where(volume => volume.Snapshots.Count > 0)
                 .ToList();
             var written = options.Where(volume => !volume.Row.IsReadOnly()).Select(volume => volume.Snapshots).ToList();
+            var replayed = written.RemoveAll(snapshots => snapshots[^1].Replay is not null);
             var run = project.Key is null ? null : CommonRun(written);
             if (run is null && project.Key is not null && written.Count > 1)
             {
                 plan.Warnings.Add($"the backups of project {project.Key} are from different runs");
             }
 
+            if (project.Key is not null && replayed > 0 && written.Count > 0)
+            {
+                plan.Warnings.Add(
+                    $"the database of project {project.Key} is newer than its other volumes, "
+                    + "so its rows may name files that are missing");
+            }
+
             foreach (var (row, snapshots) in options)
             {
                 var chosen = (run is null ? null : OfRun(snapshots, run)) ?? snapshots[^1];
+                ReplayRules.RequireReachable(row, chosen, ReplayRules.CommandOf(view, request));
                 RestoreRows.SetSnapshot(view, row, chosen, plan);
                 if (chosen.Id != snapshots[^1].Id)
                 {
+                    row.Progress.NewestTime = snapshots[^1].Time;
                     plan.Warnings.Add(
                         $"{row.Title()} has a newer backup, of {snapshots[^1].Time.ToDateTimeOffset():u}, from a run "
                         + $"that lacks other volumes; --backup {BackupNames.ShortId(snapshots[^1])} takes it");
                 }
+
+                ReplayRules.NoteUnused(view, row, request, plan);
             }
         }
     }
@@ -90,12 +102,16 @@ public static class RunChoice
         {
             var latest = volume.Choice.From(eligible, SnapshotChoice.Latest);
             plan.Warnings.AddRange(volume.Choice.DoubtsAbout(eligible, latest));
+            if (request.Newest || latest.Replay is not null)
+            {
+                return [latest];
+            }
 
             // No common run is worth a dump that does not load.
             eligible.RemoveAll(snapshot => latest.IsFallback && snapshot.Mode == BackupMode.Command);
             return eligible.FindAll(s => s.Id == latest.Id
                 || (s.Owner == latest.Owner && s.Lineage == latest.Lineage
-                    && !s.IsDamaged && volume.Choice.MayBeLatest(s)));
+                    && s is { IsDamaged: false, Replay: null } && volume.Choice.MayBeLatest(s)));
         }
 
         var lack = $"{row.Title()} has no backup{(request.Before is null ? "" : " from before that time")}";

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 
@@ -82,6 +83,24 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
         return intact;
     }
 
+    /// <summary>Those from before a time.</summary>
+    /// <exception cref="UseCaseException">There are none, or the user has also named one.</exception>
+    public List<BackupSnapshot> Before(IEnumerable<BackupSnapshot> snapshots, Timestamp time, bool isLatest)
+    {
+        if (!isLatest)
+        {
+            throw UseCaseException.Invalid("--before: cannot be combined with the ID of a backup");
+        }
+
+        var earlier = snapshots.Where(snapshot => snapshot.Time <= time).ToList();
+        if (earlier.Count == 0)
+        {
+            throw UseCaseException.Precondition($"volume {Volume} has no backup from before that time");
+        }
+
+        return earlier;
+    }
+
     /// <summary>The fallback of a database's second volume is restored only with that of its first.</summary>
     public bool MayBeLatest(BackupSnapshot snapshot) =>
         snapshot is { IsForeign: false } and not { IsFallback: true, Contents: null }
@@ -138,7 +157,7 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
             return $"backup {BackupNames.ShortId(damaged)} of volume {Volume} is damaged";
         }
 
-        return UnreadableIds.Count > 0 && intact.Id != LastGoodId
+        return UnreadableIds.Count > 0 && intact.Id != LastGoodId && intact.Replay is null
             ? $"volume {Volume} has a backup that cannot be read, and may be its latest"
             : null;
     }

@@ -82,14 +82,17 @@ internal static class ReplacementPlans
     {
         var name = CommandWords.OfNode(view, node.Id);
         var hasBackups = unit.Gap == BackupGap.None && view.Count<BackupTarget>() > 0;
-        var last = KnownSnapshots.Of(view, unit.Volume, hasBackups ? unit.Claims.Select(BackupUnits.OwnerOf) : [])
-            .LastOrDefault();
+        List<string> owners = hasBackups ? [.. unit.Claims.Select(BackupUnits.OwnerOf)] : [];
+        var last = KnownSnapshots.Without(view, node.Id, unit.Volume, owners).LastOrDefault();
         var isAwaited = view.LiveClaimsOn(node.Id)
             .Any(claim => claim.Volume == unit.Volume && OperationPlans.IsMounted(view, claim));
         if (last is not null && unit.NodeId == node.Id)
         {
             plan.BackupTimes[unit.Volume] = last.Time;
-            plan.Effects.Add($"{unit.Title} loses what was written since {last.Time.ToDateTimeOffset():u}");
+            var loses = last.Replay is { Before: null }
+                ? "gets every commit that has arrived, and loses at most"
+                : "loses";
+            plan.Effects.Add($"{unit.Title} {loses} what was written since {last.Time.ToDateTimeOffset():u}");
         }
         else if (last is not null)
         {

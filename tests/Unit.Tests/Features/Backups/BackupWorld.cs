@@ -24,7 +24,7 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
         var checker = new RepositoryChecker(store, Repositories, guard, writes, time);
         var runner = new BackupRunner(store, Repositories, this, this, null!, checker, guard, time);
         var loop = new OffsiteBackupLoop(store, runner, checker, guard, time, NullLogger<OffsiteBackupLoop>.Instance);
-        var verifier = new BackupVerifier(store, writes, Repositories, this, time);
+        var verifier = new BackupVerifier(store, writes, Repositories, this, null!, time);
         var trials = new BackupTrialLoop(store, verifier, time);
         Service = new BackupControlService(store, writes, Repositories, verifier, null!, time);
         _work.Enqueue(() => _loop = LoopGroup.RunAsync(

@@ -27,6 +27,9 @@ internal sealed class MachineReplacement(
 
     private readonly RestoreControl.RestoreControlClient _restores = new(swarm.Manager);
 
+    /// <summary>Each volume gets its newest data, and not that of a common run.</summary>
+    public bool TakesNewest { get; init; }
+
     public async Task<int> RunAsync(string name, string url, string? packagePath)
     {
         var dead = await FindAsync(name);
@@ -165,6 +168,7 @@ internal sealed class MachineReplacement(
             NodeId = targetId,
             SeparatesProjects = true,
             DryRun = true,
+            Newest = TakesNewest,
         };
         var rows = (await _restores.StartRestoreAsync(request, cancellationToken: run.Stopping)).Volumes;
         RestoreReport.WritePlan(run.Output, rows, run.Time.GetUtcNow());

@@ -1,0 +1,129 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Store;
+using State = SwarmOrleans.Contracts.WalStream.Types.State;
+
+namespace SwarmOrleans.Control.Backups;
+
+/// <summary>When a chain begins and ends (BAK-92). It changes rows that are about to be stored. Pure.</summary>
+public static class WalChains
+{
+    /// <summary>Why a server cannot continue a chain; null if it may, once its bytes have been compared.</summary>
+    /// <param name="chain">As it is stored.</param>
+    /// <param name="spool">The reply to its FENCE.</param>
+    /// <param name="described">The server, after that.</param>
+    public static string? BreakOf(WalChain chain, WalReply spool, WalReply described)
+    {
+        if (spool.IsOutdated)
+        {
+            return "the cluster state is older than the spool";
+        }
+
+        if (spool.Seal.Length > 0)
+        {
+            return spool.Seal;
+        }
+
+        if ((spool.Span?.End ?? 0) < chain.Received?.End)
+        {
+            return "its spool was lost";
+        }
+
+        if (spool.Span is not { Server: var former } span)
+        {
+            return null;
+        }
+
+        var server = described.Server;
+        var isSameCluster = server.SystemId == former.SystemId && server.Major == former.Major
+            && server.SegmentBytes == former.SegmentBytes && server.DataPath == former.DataPath;
+        if (!isSameCluster || server.Timeline != former.Timeline)
+        {
+            return "the server has another data directory or timeline";
+        }
+
+        if (server.Owner != former.Owner || server.Architecture != former.Architecture)
+        {
+            return "the server runs as another user, or on another architecture";
+        }
+
+        if (described.Position < span.End)
+        {
+            return "the server's data was rolled back";
+        }
+
+        var needed = span.LastRecord > 0 ? span.LastRecord : span.Start;
+        return described.OldestPosition > needed ? "the server has removed WAL before it was received" : null;
+    }
+
+    /// <summary>Makes a node the receiver. On another node, that is a new chain.</summary>
+    public static void Assign(StoreView view, WalStream row, string nodeId, string id, DateTimeOffset now)
+    {
+        if (row.OpenChain()?.NodeId != nodeId)
+        {
+            End(row, $"the receiver has moved to {view.NodeName(nodeId)}", now);
+            var chain = new WalChain { Id = id, NodeId = nodeId, Version = view.Version };
+            chain.CreatedAt = now.ToTimestamp();
+            row.Chains.Add(chain);
+        }
+    }
+
+    /// <summary>Ends the open chain, if there is one.</summary>
+    public static void End(WalStream row, string reason, DateTimeOffset now)
+    {
+        if (row.OpenChain() is { } chain)
+        {
+            chain.HasEnded = true;
+            row.State = State.Disconnected;
+            row.EndReason = reason;
+            row.EndedAt = now.ToTimestamp();
+        }
+    }
+
+    /// <summary>Notes what a spool has. A confirmed position never falls.</summary>
+    public static void Note(WalStream row, WalReply? spool)
+    {
+        if (spool?.Span is not { } span || row.Chains.FirstOrDefault(c => c.Id == span.ChainId) is not { } chain)
+        {
+            return;
+        }
+
+        chain.SpoolBytes = spool.SpoolBytes;
+        chain.RoomBytes = spool.RoomBytes;
+        if (chain.Received is null || !WalCatalog.IsLater(chain.Received, span))
+        {
+            chain.Received = span;
+        }
+    }
+
+    /// <summary>Notes how a running server's stream stands.</summary>
+    public static void Enter(WalStream row, State state, DateTimeOffset now)
+    {
+        row.State = state;
+        row.BehindSince = state == State.Current ? null : row.BehindSince ?? now.ToTimestamp();
+        if (state != State.Disconnected)
+        {
+            row.CheckedAt = now.ToTimestamp();
+            row.Error = "";
+        }
+    }
+
+    /// <summary>Adds to a transaction that the present target takes no more WAL.</summary>
+    internal static void Abandon(StoreTransaction transaction, StoreView view)
+    {
+        foreach (var stored in view.All<WalStream>())
+        {
+            var row = new WalStream(stored) { State = State.Disconnected, ArchivedAt = null, ArchiveError = "" };
+            row.Ranges.Clear();
+            row.Images.Clear();
+            foreach (var chain in row.Chains)
+            {
+                chain.HasEnded = true;
+                chain.IsAbandoned = true;
+            }
+
+            transaction.Update(row);
+        }
+    }
+}

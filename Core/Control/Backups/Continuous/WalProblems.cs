@@ -1,0 +1,64 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Control.Problems;
+using SwarmOrleans.Store;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+
+namespace SwarmOrleans.Control.Backups;
+
+/// <summary>The problems of WAL streams. Those of their base backups are as for any backup. Pure.</summary>
+internal static class WalProblems
+{
+    private static readonly TimeSpan MaxLag = TimeSpan.FromMinutes(1);
+
+    /// <summary>Null unless it is a unit of base backups whose stream has a problem.</summary>
+    public static Symptom? Of(StoreView view, BackupUnit unit, List<BackupUnit> all, DateTimeOffset now)
+    {
+        if (unit.Gap == BackupGap.NotStreamed)
+        {
+            var service = CommandWords.Quote(unit.Claims[0].Service);
+            var label = $"{BackupNames.ContinuousLabel}=false";
+            var optOut = Remedy.Run("accept that, also in its file", $"service update {service} --label-add {label}");
+            return Warning(unit.Exclusion, Remedy.Manual("remove the cause"), optOut);
+        }
+
+        if (BaseBackups.StreamOf(view, unit) is not { } row)
+        {
+            return null;
+        }
+
+        var chain = row.OpenChain();
+        var volume = all.Find(other => other.Id == row.Id)!;
+        var loss = WalStatus.RecoveryPointOf(view, volume, now).Time is { } time
+            ? $"the loss of its machine would cost what was written since {time.ToDateTimeOffset():u}"
+            : "the loss of its machine would cost all its data";
+        if (WalSources.TaskOf(view, row) is not null && !WalStatus.IsStreaming(view, row, now))
+        {
+            var receiver = view.Find<Node>(chain?.NodeId ?? "");
+            var remedy = receiver is not null && !view.IsConnected(receiver.Id)
+                ? MachineRemedies.Start(view, receiver)
+                : Remedy.Manual("remove the cause, if it has one; the stream then goes on by itself");
+            var symptom = Warning($"its WAL is not streaming, so {loss}: {WalStatus.CauseOf(view, row, now)}", remedy);
+            var since = row.BehindSince ?? (row.State == WalStream.Types.State.Current ? chain?.CreatedAt : null);
+            var hasLasted = now - since?.ToDateTimeOffset() >= MaxLag;
+            return hasLasted ? symptom : symptom with { Severity = Severity.Advice };
+        }
+
+        if (row.ArchiveError.Length > 0)
+        {
+            var retry = Remedy.Manual("remove the cause; the upload is repeated every minute");
+            return Warning($"its WAL does not reach the backup target: {row.ArchiveError}", retry);
+        }
+
+        if (chain?.NodeId == unit.NodeId && row.ReceiverError.Length > 0)
+        {
+            var retry = Remedy.Manual("remove the cause on one of them; they are tried every five minutes");
+            return Warning($"no other node can receive its WAL, so {loss}: {row.ReceiverError}", retry);
+        }
+
+        return null;
+
+        Symptom Warning(string cause, params Remedy[] remedies) =>
+            BackupProblems.SymptomOf(unit, ProblemKinds.BackupStream, Severity.Warning, cause, remedies);
+    }
+}

@@ -1,0 +1,191 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Store;
+using State = SwarmOrleans.Contracts.WalStream.Types.State;
+
+namespace SwarmOrleans.Control.Backups;
+
+/// <summary>What the store can vouch for: the ranges, and what the loss of a machine costs (BAK-96). Pure.</summary>
+public static class WalStatus
+{
+    /// <summary>Positions are stored this often.</summary>
+    public static readonly TimeSpan StoreInterval = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan MaxAge = StoreInterval + TimeSpan.FromSeconds(15);
+
+    /// <summary>The times that a stream can restore now, oldest first.</summary>
+    public static List<WalRange> RangesOf(StoreView view, WalStream row, DateTimeOffset now)
+    {
+        var ranges = Known(view, row, lostNodeId: "");
+        if (IsStreaming(view, row, now))
+        {
+            ranges.FindLast(range => range.ChainId == row.OpenChain()!.Id)!.IsOpen = true;
+        }
+
+        return ranges.FindAll(range => range.IsOpen || range.End.Seconds > range.Start.Seconds);
+    }
+
+    /// <summary>It has a good base backup, and its receiver has recently had all of the server's WAL.</summary>
+    public static bool IsStreaming(StoreView view, WalStream row, DateTimeOffset now) =>
+        IsCurrent(view, row, now) && Known(view, row, "").Exists(range => range.ChainId == row.OpenChain()!.Id);
+
+    /// <summary>For a volume or a bind mount.</summary>
+    public static RecoveryPoint RecoveryPointOf(StoreView view, BackupUnit unit, DateTimeOffset now)
+    {
+        var record = view.Find<BackupRecord>(unit.Id);
+        var last = KnownSnapshots.Of(view, unit.Volume, [unit.Owner]).FindLast(IsUsable);
+        var point = new RecoveryPoint { Time = last?.Time };
+        if (view.Find<WalStream>(unit.Id) is not { } row)
+        {
+            return point;
+        }
+
+        point.Ranges.AddRange(RangesOf(view, row, now));
+        point.Notes.AddRange(NotesOf(view, row, unit, now));
+        point.IsStreaming = IsStreaming(view, row, now) && row.OpenChain()!.NodeId != unit.NodeId;
+        if (NewestWithout(view, row, unit.NodeId) is { } newest && newest.Time.CompareTo(point.Time) > 0)
+        {
+            point.Time = newest.Time;
+        }
+
+        return point;
+
+        bool IsUsable(BackupSnapshot snapshot)
+        {
+            var hasFailed = record is { VerifyError.Length: > 0 } && snapshot.Id == record.LastGood.Snapshot.Id;
+            var doesNotLoad = record is { LoadError.Length: > 0 } && snapshot.Mode == BackupMode.Command;
+            return !snapshot.IsDamaged && !hasFailed && !doesNotLoad;
+        }
+    }
+
+    /// <summary>One word for a unit of base backups.</summary>
+    internal static string WordOf(StoreView view, WalStream? row, DateTimeOffset now)
+    {
+        if (row is null || IsCurrent(view, row, now))
+        {
+            return row is not null && IsStreaming(view, row, now) ? "streaming" : "starting";
+        }
+
+        if (WalSources.TaskOf(view, row) is null)
+        {
+            return "stopped";
+        }
+
+        return row.State == State.Lagging ? "lagging" : "interrupted";
+    }
+
+    /// <summary>Why a running server is not streaming.</summary>
+    internal static string CauseOf(StoreView view, WalStream row, DateTimeOffset now)
+    {
+        if (WalFacts.RecordOf(view, row) is { VerifyError.Length: > 0 })
+        {
+            return "its base backup and WAL have failed their verification";
+        }
+
+        if (IsCurrent(view, row, now))
+        {
+            return row.EndReason.Length > 0
+                ? $"it needs a new base backup, because {row.EndReason}"
+                : "it has no base backup yet";
+        }
+
+        return row switch
+        {
+            { State: State.Lagging } => "its receiver lags behind",
+            { Error.Length: > 0 } => row.Error,
+            _ => "its receiver is not connected",
+        };
+    }
+
+    /// <summary>The newest point that is certain to outlive a node; null if there is none.</summary>
+    internal static BackupSnapshot? NewestWithout(StoreView view, WalStream row, string nodeId)
+    {
+        if (Known(view, row, nodeId) is not [.., var range])
+        {
+            return null;
+        }
+
+        var chain = row.Chains.FirstOrDefault(chain => chain.Id == range.ChainId);
+        var lacksSpool = chain is not null && chain.NodeId != nodeId && !view.IsConnected(chain.NodeId);
+        var before = lacksSpool ? range.End : null;
+        return new BackupSnapshot
+        {
+            Id = WalPointIds.Of(range.BaseId, before?.ToDateTimeOffset()),
+            Time = range.End,
+            Owner = row.Owner,
+            Lineage = range.Lineage,
+            Mode = BackupMode.Wal,
+            Wal = new WalSpan { ChainId = range.ChainId, Server = row.Server ?? new PostgresServer() },
+            Replay = new WalReplay { End = ulong.MaxValue, Before = before },
+        };
+    }
+
+    private static bool IsCurrent(StoreView view, WalStream row, DateTimeOffset now) =>
+        row.State == State.Current
+        && row.OpenChain() is { } chain
+        && view.IsConnected(chain.NodeId)
+        && WalSources.TaskOf(view, row) is not null
+        && (now - row.CheckedAt.ToDateTimeOffset()).Duration() < MaxAge;
+
+    // The target's ranges, extended by the spools that can be reached.
+    private static List<WalRange> Known(StoreView view, WalStream row, string lostNodeId)
+    {
+        var record = WalFacts.RecordOf(view, row);
+        var lastBase = record?.LastGood?.Snapshot;
+        var ranges = row.Ranges.Select(range => range.Clone()).ToList();
+        var spools = row.Chains.Where(c => !c.IsAbandoned && c.NodeId != lostNodeId && view.IsConnected(c.NodeId));
+        foreach (var span in spools.Select(chain => chain.Received).Where(span => span?.Until is not null))
+        {
+            var own = ranges.FindLast(range => range.ChainId == span.ChainId);
+            if (own is not null && own.End < span.Until)
+            {
+                own.End = span.Until;
+            }
+            else if (own is null && lastBase?.Wal?.ChainId == span.ChainId)
+            {
+                ranges.Add(WalCatalog.RangeOf(lastBase, span));
+            }
+        }
+
+        ranges.RemoveAll(range => record is { VerifyError.Length: > 0 } && range.ChainId == lastBase?.Wal?.ChainId);
+        return ranges;
+    }
+
+    private static IEnumerable<string> NotesOf(StoreView view, WalStream row, BackupUnit unit, DateTimeOffset now)
+    {
+        var record = WalFacts.RecordOf(view, row);
+        if (IsStreaming(view, row, now))
+        {
+            var chain = row.OpenChain()!;
+            var place = chain.NodeId == unit.NodeId ? "its own node" : view.NodeName(chain.NodeId);
+            var uploaded = row.Ranges.LastOrDefault(range => range.ChainId == chain.Id)?.End.ToDateTimeOffset();
+            var sequel = uploaded is null ? "" : $", and the target has it up to {uploaded:u}";
+            yield return $"its WAL goes to {place}{sequel}";
+        }
+        else if (record is not null && WalSources.TaskOf(view, row) is not null)
+        {
+            yield return $"not streaming: {CauseOf(view, row, now)}";
+        }
+
+        if (row.ArchiveError.Length > 0)
+        {
+            yield return $"its WAL is not uploaded: {row.ArchiveError}";
+        }
+
+        if (record is null && row.KeepsWal)
+        {
+            yield return $"wal_keep_size is not put back yet{(row.Error.Length > 0 ? $": {row.Error}" : "")}";
+        }
+
+        if (record is null)
+        {
+            yield break;
+        }
+
+        string?[] warnings = [row.Warning, .. ReplayRules.OmissionsOf(row.Server, record.LastGood?.Snapshot)];
+        foreach (var warning in warnings.Where(warning => warning?.Length > 0))
+        {
+            yield return $"warning: {warning}";
+        }
+    }
+}

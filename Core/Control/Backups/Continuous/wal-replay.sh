@@ -1,0 +1,34 @@
+# shellcheck shell=sh
+# Usage: PROGRAMS DATA_DIRECTORY --SETTING=VALUE...
+# Replays pg_wal up to the target in the settings, promotes the server, and shuts it down. PostgreSQL 13 and later fail
+# unless they reach the target. The server's own configuration is not read: it may name files of its task, archive WAL
+# or start jobs.
+programs=$1
+data=$2
+shift 2
+cd "$data" || exit
+: >> postgresql.auto.conf
+mv postgresql.auto.conf postgresql.auto.conf.kept
+: > recovery.signal
+: > /dev/shm/empty.conf
+echo 'local all all reject' > /dev/shm/hba.conf
+
+# With hot_standby, the limits would have to be as high as the primary's. The agent syncs the files afterwards.
+"$programs/postgres" -D "$data" "$@" --config_file=/dev/shm/empty.conf --ident_file=/dev/shm/empty.conf \
+  --hba_file=/dev/shm/hba.conf --listen_addresses= --unix_socket_directories=/dev/shm --hot_standby=off \
+  --restore_command='exit 1' --recovery_target_action=promote --recovery_target_timeline=current \
+  --fsync=off --autovacuum=off --max_worker_processes=0 --max_logical_replication_workers=0 --wal_recycle=off &
+server=$!
+while kill -0 $server 2> /dev/null && ! grep -q '^ready' postmaster.pid 2> /dev/null; do
+  sleep 0.1 2> /dev/null || sleep 1
+done
+kill -INT $server 2> /dev/null || true
+wait $server
+if [ -e recovery.signal ]; then
+  echo 'error: the server has not reached its recovery target' >&2
+  exit 1
+fi
+
+grep -av "^wal_keep_size = '1048576kB'" postgresql.auto.conf.kept > /dev/shm/auto.conf || [ $? = 1 ]
+cat /dev/shm/auto.conf > postgresql.auto.conf.kept
+mv postgresql.auto.conf.kept postgresql.auto.conf

@@ -1,0 +1,183 @@
+using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Backups;
+using SwarmOrleans.Control.Calls;
+using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Store;
+using Verb = SwarmOrleans.Contracts.WalCommand.Types.Verb;
+
+namespace SwarmOrleans.Silo.OffsiteBackups;
+
+/// <summary>Has spools uploaded, and deletes from them and from the target what is no longer needed (BAK-95).</summary>
+internal sealed class WalArchive(
+    ISwarmStore store, TargetRepositories repositories, SeriesGuard series, IWalAgents agents, TimeProvider time)
+{
+    /// <summary>One round for a stream. Its end is stored, with its errors.</summary>
+    public async Task RunAsync(WalRow row, CancellationToken cancellationToken)
+    {
+        var began = time.GetUtcNow();
+        var baseId = WalUploads.LastBaseIdOf(row.View, row.Value);
+        var errors = new List<string>();
+        await NotingAsync(errors, "", async () =>
+        {
+            foreach (var chain in ReachableOf(row).Where(chain => chain.IsAbandoned))
+            {
+                await DropAsync(row, chain, cancellationToken);
+            }
+
+            if (row.View.Find<BackupTarget>(BackupTarget.RowId) is { } target)
+            {
+                await series.RequireOwnershipAsync(target, cancellationToken);
+                await repositories.Turns.RunAsync(
+                    row.Value.Repository(),
+                    () => ArchiveAsync(row, target, errors, cancellationToken),
+                    cancellationToken);
+            }
+        });
+        await row.ChangeAsync(End, cancellationToken);
+
+        void End(WalStream next)
+        {
+            next.ArchivedAt = began.ToTimestamp();
+            next.ArchivedBaseId = baseId;
+            next.ArchiveError = string.Join("; ", errors.Distinct());
+        }
+    }
+
+    public async Task<WalReply> UploadAsync(
+        BackupTarget target, WalStream stream, WalChain chain, CancellationToken cancellationToken)
+    {
+        var command = WalCommands.Spool(store.Current, chain, Verb.Upload);
+        await AddAccessAsync(command, target, stream, cancellationToken);
+        return await agents.RunAsync(chain.NodeId, command, cancellationToken);
+    }
+
+    public async Task AddAccessAsync(
+        WalCommand command, BackupTarget target, WalStream stream, CancellationToken cancellationToken)
+    {
+        command.Access = target.Access;
+        command.Item = new BackupItem
+        {
+            Volume = stream.Volume,
+            Password = await repositories.PasswordAsync(target, stream.Repository(), cancellationToken),
+            Snapshot = new BackupSnapshot
+            {
+                Time = time.GetUtcNow().ToTimestamp(),
+                Owner = stream.Owner,
+                Mode = BackupMode.Wal,
+                Series = BackupHealth.OwnSeries(store.Current),
+            },
+        };
+    }
+
+    private static List<WalChain> ReachableOf(WalRow row) =>
+        [.. row.Value.Chains.Where(chain => row.View.IsConnected(chain.NodeId))];
+
+    private static async Task NotingAsync(List<string> errors, string prefix, Func<Task> step)
+    {
+        try
+        {
+            await step();
+        }
+        catch (Exception e) when (BackupOutcome.IsExpected(e))
+        {
+            errors.Add(prefix + e.Message);
+        }
+    }
+
+    private async Task ArchiveAsync(
+        WalRow row, BackupTarget target, List<string> errors, CancellationToken cancellationToken)
+    {
+        var stream = row.Value;
+        var lastBase = WalFacts.RecordOf(row.View, stream)?.LastGood?.Snapshot;
+        var uploads = new List<(WalChain Chain, WalReply Spool)>();
+        foreach (var chain in ReachableOf(row).Where(chain => !chain.IsAbandoned))
+        {
+            await NotingAsync(errors, $"{row.View.NodeName(chain.NodeId)}: ", async () =>
+            {
+                if (chain.HasEnded)
+                {
+                    var seal = WalCommands.Spool(row.View, chain, Verb.Seal);
+                    await agents.RunAsync(chain.NodeId, seal, cancellationToken);
+                }
+
+                uploads.Add((chain, await UploadAsync(target, stream, chain, cancellationToken)));
+            });
+        }
+
+        var snapshots = await repositories.ListAsync(target, stream.Repository(), cancellationToken);
+        var catalog = new WalCatalog(snapshots.Where(snapshot => snapshot.Owner == stream.Owner));
+        var expired = WalUploads.Expired(row.View, row.Value, catalog, time.GetUtcNow());
+        var isLast = expired.Count == catalog.Snapshots.Count && expired.Count > 0;
+        catalog.Snapshots.RemoveAll(expired.Contains);
+
+        // A range is unlisted before it is removed. Only the last goes first, since the row goes with it.
+        if (isLast)
+        {
+            await ForgetAsync(target, stream, expired, cancellationToken);
+            await repositories.Open(target, stream.Repository()).PruneAsync(cancellationToken);
+        }
+
+        await row.ChangeAsync(Note, cancellationToken);
+        foreach (var (chain, spool) in uploads)
+        {
+            await NotingAsync(errors, "", () => ShrinkAsync(row, chain, spool, catalog, cancellationToken));
+        }
+
+        await ForgetAsync(target, stream, isLast ? [] : expired, cancellationToken);
+
+        void Note(WalStream next)
+        {
+            if (row.View.Find<BackupTarget>(BackupTarget.RowId)?.Access.Url == target.Access.Url)
+            {
+                WalUploads.Note(next, catalog, lastBase, uploads.Select(upload => upload.Spool), time.GetUtcNow());
+            }
+        }
+    }
+
+    private async Task ForgetAsync(
+        BackupTarget target, WalStream stream, List<BackupSnapshot> expired, CancellationToken cancellationToken)
+    {
+        var files = expired.Select(snapshot => snapshot.Contents?.FilesId ?? "").Where(id => id.Length > 0);
+        List<string> ids = [.. expired.Select(snapshot => snapshot.Id), .. files];
+        await repositories.Open(target, stream.Repository()).ForgetAsync(ids, cancellationToken);
+    }
+
+    private async Task ShrinkAsync(
+        WalRow row, WalChain chain, WalReply spool, WalCatalog catalog, CancellationToken cancellationToken)
+    {
+        if (!WalUploads.IsUploaded(catalog, spool.Span))
+        {
+            throw UseCaseException.Precondition(
+                $"the leader does not find what {row.View.NodeName(chain.NodeId)} has uploaded");
+        }
+
+        if (chain.HasEnded)
+        {
+            await DropAsync(row, chain, cancellationToken);
+            return;
+        }
+
+        var trim = WalCommands.Spool(row.View, chain, Verb.Trim);
+        trim.Position = spool.Span?.Until is null ? 0 : WalUploads.KeptFrom(catalog, spool);
+        if (trim.Position >= spool.Span?.Start + spool.Span?.Server.SegmentBytes)
+        {
+            var trimmed = await agents.RunAsync(chain.NodeId, trim, cancellationToken);
+            await row.ChangeAsync(next => WalChains.Note(next, trimmed), cancellationToken);
+        }
+    }
+
+    private async Task DropAsync(WalRow row, WalChain chain, CancellationToken cancellationToken)
+    {
+        await agents.RunAsync(chain.NodeId, WalCommands.Spool(row.View, chain, Verb.Drop), cancellationToken);
+        await row.ChangeAsync(Remove, cancellationToken);
+
+        void Remove(WalStream next)
+        {
+            if (next.Chains.FirstOrDefault(other => other.Id == chain.Id) is { } dropped)
+            {
+                next.Chains.Remove(dropped);
+            }
+        }
+    }
+}
