@@ -6,7 +6,7 @@ namespace SwarmOrleans.Store.Tables;
 internal sealed class TableSet
 {
     /// <summary>One more than the highest <see cref="ObjectKind"/>.</summary>
-    public const int Kinds = 52;
+    public const int Kinds = (int)ObjectKind.WalStream + 1;
 
     private readonly PersistentMap<StoredObject>[] _objects;
     private readonly PersistentMap<string>[] _names;
