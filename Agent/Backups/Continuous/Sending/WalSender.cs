@@ -25,7 +25,14 @@ internal sealed class WalSender(
     private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ShutdownGrace = TimeSpan.FromSeconds(2);
-    private static readonly byte[] Query = "IDENTIFY_SYSTEM;\n"u8.ToArray();
+
+    // The line begins with the system identifier only while no commit can wait for a receiver.
+    private static readonly byte[] Query = """
+        SHOW synchronous_standby_names \gset
+        \echo -n :synchronous_standby_names
+        IDENTIFY_SYSTEM;
+
+        """u8.ToArray();
 
     private readonly Channel<string> _lines = Channel.CreateBounded<string>(1);
     private readonly AsyncSignal _asked = new();
@@ -105,7 +112,8 @@ internal sealed class WalSender(
             var fields = (await _lines.Reader.ReadAsync(cancellationToken)).Split('|');
             if (fields.Length < 3 || fields[0] != server.SystemId || fields[1] != $"{server.Timeline}")
             {
-                throw new BackupException("another server has answered", isTransient: true);
+                throw new BackupException(
+                    "another server has answered, or synchronous_standby_names is set", isTransient: true);
             }
 
             if (isAsked)
