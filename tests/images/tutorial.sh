@@ -115,6 +115,8 @@ is "the visit was counted" "$(tail -n 1 "$lab/terminal.log")" "visit 1"
 echo hunter2 | swarm secret create token > /dev/null
 until_true 60 "the S3 server answers" on "$user" curl -s "http://$at:8333/status"
 follow
+follow
+is "the table is back" "$(tail -n 1 "$lab/terminal.log")" "visit 3"
 followed_all
 
 began=$SECONDS
@@ -149,7 +151,7 @@ for host in 1 2; do on $host bash -exc "$join"; done
 until_true 300 "the site is back" on "$user" curl -fsS -m 10 -o "$lab/visit" https://counter.example.com
 echo "  the recovery took $((SECONDS - began)) s"
 swarm backup ls
-is "the count continues" "$(cat "$lab/visit")" "visit 2"
+is "the count continues" "$(cat "$lab/visit")" "visit 4"
 is "the variables are back" "$(swarm compose -p counter env ls --show-values)" '*choose-one*'
 is "the certificate is the same" "$(certificate)" "$old_certificate"
 is "the built image runs" "$(web_images)" "$built_image"

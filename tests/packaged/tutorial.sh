@@ -77,6 +77,8 @@ echo '== back up'
 until_true 60 "the S3 server answers" on "$user" curl -s "http://$at:8333/status"
 follow
 is "the database has a backup" "$(swarm backup ls | shown)" '*counter_db*'
+follow
+is "the table is back" "$(tail -n 1 "$lab/terminal.log")" "visit 3"
 followed_all
 shows_no_secret
 

@@ -21,6 +21,7 @@ done
 ln -s busybox "$root/bin/sh"
 
 postgres=(/usr/lib/postgresql/15/{bin/{initdb,pg_dump,pg_dumpall,pg_isready,postgres,psql},lib/{dict_snowball,plpgsql}.so})
+postgres+=(/usr/lib/postgresql/15/bin/{pg_basebackup,pg_receivewal})
 cp -r --parents "${postgres[@]}" /usr/share/{postgresql/15,zoneinfo} "$root"
 libraries "${postgres[@]}"
 

@@ -9,7 +9,7 @@ import_images() {
   "$(dirname "${BASH_SOURCE[0]}")/image.sh" "$root"
   # Half of the size, and no example uses it.
   rm "$root/bin/traefik"
-  for name in cat env sed sleep wget; do ln -s busybox "$root/bin/$name"; done
+  for name in cat env grep mv sed sleep stat wget; do ln -s busybox "$root/bin/$name"; done
   for name in initdb pg_dumpall pg_isready postgres psql; do ln -s "/usr/lib/postgresql/15/bin/$name" "$root/bin/$name"; done
   install -d -o 999 -g 999 -m 700 "$root/var/lib/postgresql/data"
   cat > "$root/app/pg.sh" <<'IMAGE'
