@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Benchmarks.ClusterLoad.Backups;
 using SwarmOrleans.Benchmarks.ClusterLoad.Comparing;
 using SwarmOrleans.Benchmarks.ClusterLoad.Footprint;
 using SwarmOrleans.Benchmarks.ClusterLoad.Loads;
@@ -104,6 +105,8 @@ return await new RootCommand("Load programs: each starts what it measures, print
         PowerOnLoad.RunAsync(Products(given, "Compose"), given.GetValue(cores)!, given.GetValue(rounds), report)),
     Load("memory", "a manager's memory after use, beside swarm mode, as root", memoryOptions, (given, report) =>
         MemoryLoad.RunAsync(Products(given, "swarm mode"), given.GetValue(releases), given.GetValue(backups), report)),
+    Load("wal", "continuous backups, beside PostgreSQL's tools by hand, as root", [swarmd, rounds], (given, report) =>
+        WalLoad.RunAsync(given.GetValue(swarmd) ?? BuiltPrograms.Swarmd, given.GetValue(rounds), report)),
     Load("history", "the cost of the history, and a long chart, as root", [swarmd, earlier], (given, report) =>
         HistoryLoad.RunAsync(given.GetValue(swarmd) ?? BuiltPrograms.Swarmd, given.GetValue(earlier), report)),
     Load("rotation", "the root CA is replaced while clients write", [managers, agents, tasks, disk], (given, report) =>
