@@ -40,6 +40,7 @@ internal sealed class WalSpool(ISpoolFiles files)
         if (isConfirmed)
         {
             Extend(flushed!.Time);
+            Save();
         }
 
         var layout = Layout;
