@@ -47,7 +47,7 @@ internal sealed class WalRestores(
             LostNodeId = row.IsRecovery || row.Progress?.IsSourceLost == true ? row.SourceNodeId : request.LostNodeId,
             AcceptsGaps = row.IsRecovery || choice.SkipsUnreadable,
         };
-        var points = ids.SelectMany(all.Named).ToList();
+        var points = ids.SelectMany(all.Named).DistinctBy(point => point.Id).ToList();
         if (points.Count == 0 && before is not null)
         {
             points.AddRange(all.Before(before));
