@@ -47,15 +47,15 @@ public static class ReplayRules
         throw UseCaseException.Precondition($"{row.Title()} cannot be restored: {replay.Obstacle}; {way}");
     }
 
-    /// <summary>The command of a request, up to the ID of a backup.</summary>
-    public static string CommandOf(StoreView view, StartRestoreRequest request) => Join(
+    /// <summary>The command of a request, up to the ID of a backup that replaces the refused one.</summary>
+    public static string CommandOf(StoreView view, StartRestoreRequest request, string refusedId) => Join(
         "backup restore",
         request.Project,
         NodeFlag(view, "--lost-node", request.LostNodeId),
         NodeFlag(view, "--node", request.NodeId),
         request.Before is null ? "" : $"--before {request.Before.ToString().Trim('"')}",
         request.Newest ? "--newest" : "",
-        Join([.. request.Snapshots.Select(id => $"--backup {CommandWords.Quote(id)}")]),
+        Join([.. request.Snapshots.Except([refusedId]).Select(id => $"--backup {CommandWords.Quote(id)}")]),
         "--backup");
 
     /// <summary>The same for one volume.</summary>

@@ -61,7 +61,7 @@ public static class RunChoice
             foreach (var (row, snapshots) in options)
             {
                 var chosen = (run is null ? null : OfRun(snapshots, run)) ?? snapshots[^1];
-                ReplayRules.RequireReachable(row, chosen, ReplayRules.CommandOf(view, request));
+                ReplayRules.RequireReachable(row, chosen, ReplayRules.CommandOf(view, request, chosen.Id));
                 RestoreRows.SetSnapshot(view, row, chosen, plan);
                 if (chosen.Id != snapshots[^1].Id)
                 {
