@@ -101,7 +101,12 @@ internal sealed class WalArchive(
                     await agents.RunAsync(chain.NodeId, seal, cancellationToken);
                 }
 
-                uploads.Add((chain, await UploadAsync(target, stream, chain, cancellationToken)));
+                var spool = await UploadAsync(target, stream, chain, cancellationToken);
+                uploads.Add((chain, spool));
+                if (spool.Span is null && chain.Received is not null)
+                {
+                    await row.ChangeAsync(next => WalChains.NoteLoss(next, chain.Id), cancellationToken);
+                }
             });
         }
 

@@ -254,6 +254,11 @@ internal sealed class WalSession(
 
         void End(WalStream next)
         {
+            if (_spool is { Span: null, IsOutdated: false })
+            {
+                WalChains.NoteLoss(next, chain.Id);
+            }
+
             if (IsOpen(next, chain))
             {
                 WalChains.End(next, reason, Now);

@@ -97,6 +97,10 @@ public static class WalChains
         }
     }
 
+    /// <summary>Notes that a node has no such spool. Its position stays, and tells a restore what is missing.</summary>
+    public static void NoteLoss(WalStream row, string chainId) =>
+        row.Chains.FirstOrDefault(chain => chain.Id == chainId)?.SpoolBytes = 0;
+
     /// <summary>Notes how a running server's stream stands.</summary>
     public static void Enter(WalStream row, State state, DateTimeOffset now)
     {

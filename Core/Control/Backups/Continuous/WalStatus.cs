@@ -106,7 +106,7 @@ public static class WalStatus
         }
 
         var chain = row.Chains.FirstOrDefault(chain => chain.Id == range.ChainId);
-        var lacksSpool = chain is not null && chain.NodeId != nodeId && !view.IsConnected(chain.NodeId);
+        var lacksSpool = chain is not null && chain.NodeId != nodeId && !HasSpool(view, chain);
         var before = lacksSpool ? range.End : null;
         return new BackupSnapshot
         {
@@ -127,13 +127,16 @@ public static class WalStatus
         && WalSources.TaskOf(view, row) is not null
         && (now - row.CheckedAt.ToDateTimeOffset()).Duration() < MaxAge;
 
+    private static bool HasSpool(StoreView view, WalChain chain) =>
+        chain.SpoolBytes > 0 && view.IsConnected(chain.NodeId);
+
     // The target's ranges, extended by the spools that can be reached.
     private static List<WalRange> Known(StoreView view, WalStream row, string lostNodeId)
     {
         var record = WalFacts.RecordOf(view, row);
         var lastBase = record?.LastGood?.Snapshot;
         var ranges = row.Ranges.Select(range => range.Clone()).ToList();
-        var spools = row.Chains.Where(c => !c.IsAbandoned && c.NodeId != lostNodeId && view.IsConnected(c.NodeId));
+        var spools = row.Chains.Where(c => !c.IsAbandoned && c.NodeId != lostNodeId && HasSpool(view, c));
         foreach (var span in spools.Select(chain => chain.Received).Where(span => span?.Until is not null))
         {
             var own = ranges.FindLast(range => range.ChainId == span.ChainId);
