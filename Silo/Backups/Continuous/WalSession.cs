@@ -88,7 +88,8 @@ internal sealed class WalSession(
             return;
         }
 
-        if (WalChains.BreakOf(chain, spool, described) is { } reason)
+        var lastBase = WalFacts.RecordOf(row.View, row.Value)?.LastGood?.Snapshot.Wal;
+        if (WalChains.BreakOf(chain, spool, described, lastBase) is { } reason)
         {
             await EndAsync(chain, reason, cancellationToken);
             return;

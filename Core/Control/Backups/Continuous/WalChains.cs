@@ -13,7 +13,8 @@ public static class WalChains
     /// <param name="chain">As it is stored.</param>
     /// <param name="spool">The reply to its FENCE.</param>
     /// <param name="described">The server, after that.</param>
-    public static string? BreakOf(WalChain chain, WalReply spool, WalReply described)
+    /// <param name="lastBase">That of the latest base backup, if there is one.</param>
+    public static string? BreakOf(WalChain chain, WalReply spool, WalReply described, WalSpan? lastBase)
     {
         if (spool.IsOutdated)
         {
@@ -51,6 +52,13 @@ public static class WalChains
         if (described.Position < span.End)
         {
             return "the server's data was rolled back";
+        }
+
+        // The comparison would miss a rollback to between the spool's end and that of the base backup.
+        var isBaseAhead = lastBase?.ChainId == chain.Id && lastBase.End > span.End;
+        if (isBaseAhead && lastBase!.Server.StartTime != server.StartTime)
+        {
+            return "the server has restarted before the WAL of its base backup was received";
         }
 
         var needed = span.LastRecord > 0 ? span.LastRecord : span.Start;
