@@ -77,6 +77,10 @@ public sealed class WalSteps(StoreView view)
         {
             WalChains.End(row, "the volume was restored", now);
         }
+        else if (view.Find<Node>(row.OpenChain()?.NodeId ?? "") is { Retirement: not null } node && node.IsDrained())
+        {
+            WalChains.End(row, $"its receiver {node.DisplayName()} was retired", now);
+        }
 
         if (JobOf(row) is not { Streams: true })
         {

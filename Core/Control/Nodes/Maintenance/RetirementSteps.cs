@@ -67,6 +67,11 @@ internal static class RetirementSteps
             return Wait(left);
         }
 
+        if (SpoolOn(view, node) is { } spool)
+        {
+            return Wait(spool);
+        }
+
         if (node.Spec.DesiredRole == NodeRole.Manager)
         {
             return MaintenanceChecks.DemotionError(view, node, group) is { } error
@@ -113,6 +118,17 @@ internal static class RetirementSteps
     }
 
     private static RetirementStep Wait(string note) => new(RetirementAction.Wait, note);
+
+    private static string? SpoolOn(StoreView view, Node node)
+    {
+        var row = view.All<WalStream>().FirstOrDefault(row => row.Chains.Any(chain => chain.NodeId == node.Id));
+        if (row is null || TaskFacts.IsDown(node))
+        {
+            return null;
+        }
+
+        return $"uploading the WAL of {row.Volume}{(row.ArchiveError.Length > 0 ? $": {row.ArchiveError}" : "")}";
+    }
 
     private static string? FailureOf(StoreView view, Node node)
     {
