@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Reboots three managers, retires the one with the database of examples/counter, and replaces the next after a power
 # cut, under traffic. Each command is killed three times, and finished from a second laptop. As root.
-# Usage: [SEED=1] tests/packaged/upkeep.sh PACKAGE.deb [reboot_all] [retire] [replace]
+# Usage: [SEED=1] [CONTINUOUS=1] tests/packaged/upkeep.sh PACKAGE.deb [reboot_all] [retire] [replace]
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 LAB=$(mktemp -d /tmp/packaged-XXXX)
@@ -106,7 +106,7 @@ set_up() {
   run_on 0 env DOMAIN=$domain DB_PASSWORD=secret swarmctl compose -f examples/counter/compose.yaml up
   for host in 0 1 2; do until_true 120 "the route works on host $host" visit $host; done
   mkdir "$lab/checkout/target"
-  swarm backup enable /srv/checkout/target --password-file passphrase
+  swarm backup enable /srv/checkout/target --password-file passphrase ${CONTINUOUS:+--continuous}
 }
 
 # Puts both replicas on the machine that reboots first.
@@ -190,13 +190,15 @@ replace() {
     --image node:22-alpine --command sleep --args 1d --detach=false
   rows=$(visit "$host")
   swarm backup run
+  [ -z "${CONTINUOUS:-}" ] || rows=$(visit "$host" > /dev/null && visit "$host")
   new_second_laptop "$node"
   is "a working machine is not replaced" "$(refusal node replace "$node" admin@m4 --force)" '*not DOWN*refused'
   run_on "$host" systemctl stop swarmd
   until_true 120 "$node is DOWN" prints "$node .* DOWN" swarm node ls
   is "nor one that answers" "$(refusal node replace "$node" admin@m4 --force)" '*still answers*refused'
   power_off "$host"
-  is "it shows the loss and asks" "$(refusal node replace "$node" admin@m4)" '*counter_db loses*y/N*refused'
+  is "it shows the loss and asks" "$(refusal node replace "$node" admin@m4)" \
+    "*counter_db ${CONTINUOUS:+gets every commit*}loses*y/N*refused"
 
   start_traffic "${members[@]}"
   arguments=(node replace "$node" admin@m4 --force)

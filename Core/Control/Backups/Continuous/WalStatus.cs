@@ -115,6 +115,7 @@ public static class WalStatus
             Owner = row.Owner,
             Lineage = range.Lineage,
             Mode = BackupMode.Wal,
+            SizeBytes = WalFacts.RecordOf(view, row)?.LastGood?.Snapshot.SizeBytes ?? row.Server?.SegmentBytes ?? 0,
             Wal = new WalSpan { ChainId = range.ChainId, Server = row.Server ?? new PostgresServer() },
             Replay = new WalReplay { End = ulong.MaxValue, Before = before },
         };

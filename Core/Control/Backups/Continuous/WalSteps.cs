@@ -73,9 +73,10 @@ public sealed class WalSteps(StoreView view)
             WalChains.End(row, source?.Refusal ?? "continuous backups were off, or the service was removed", now);
             row.Refusal = "";
         }
-        else if (RestoresOf(row).Any(restore => restore.Progress.Sequence > row.OpenChain()?.Version))
+        else if (RestoresOf(row).FirstOrDefault(r => r.Progress.Sequence > row.OpenChain()?.Version) is { } restore)
         {
-            WalChains.End(row, "the volume was restored", now);
+            var origin = restore.Snapshot is null ? "" : $" from backup {BackupNames.ShortId(restore.Snapshot)}";
+            WalChains.End(row, $"the volume was restored{origin}", now);
         }
         else if (view.Find<Node>(row.OpenChain()?.NodeId ?? "") is { Retirement: not null } node && node.IsDrained())
         {
