@@ -80,7 +80,7 @@ public sealed class WalSteps(StoreView view)
         }
         else if (view.Find<Node>(row.OpenChain()?.NodeId ?? "") is { Retirement: not null } node && node.IsDrained())
         {
-            WalChains.End(row, $"its receiver {node.DisplayName()} was retired", now);
+            WalChains.End(row, $"its receiver {view.NodeName(node.Id)} was retired", now);
         }
 
         if (JobOf(row) is not { Streams: true })
