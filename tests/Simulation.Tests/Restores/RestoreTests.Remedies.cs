@@ -36,6 +36,30 @@ public sealed partial class RestoreTests
         Assert.Equal(content, shop.Contents[1]);
     });
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void LostNode_ShowsNewerDataBesideTheCommonRun_WhichNewestTakes(bool newest, int content) =>
+        Run(async shop =>
+        {
+            await shop.AddServiceAsync("mail", "w02");
+            shop.Write(1);
+            await shop.BackUpAsync();
+            shop.Write(2);
+            await shop.BackUpAsync("files");
+            await shop.LoseAsync("w02");
+            var request = new StartRestoreRequest { LostNodeId = "w02", Newest = newest };
+
+            var shown = await shop.BeginAsync(new StartRestoreRequest(request) { DryRun = true });
+            await shop.RestoreAsync(request);
+
+            var files = shown.Single(row => row.Volume == "files");
+            var last = shop.World.Target.SnapshotsIn("volumes/files")[2].Time;
+            Assert.Equal(last, newest ? files.Snapshot.Time : files.Progress.NewestTime);
+            Assert.Equal(newest, shown[0].Plan.Warnings.Any(warning => warning.Contains("from different runs")));
+            Assert.Equal(content, shop.Contents[1]);
+        });
+
     [Fact]
     public void UndoRemedy_NamesEveryVolumeThatItSwaps() => Run(async shop =>
     {

@@ -50,8 +50,8 @@ internal sealed class Shop(SimWorld world)
     public T Get<T>()
         where T : notnull => Manager.Features.GetRequiredService<T>();
 
-    /// <summary>Deploys, writes 1 to every volume, and enables backups.</summary>
-    public async Task OpenAsync()
+    /// <summary>Starts a swarm with guarded volumes and all capabilities.</summary>
+    public async Task StartAsync()
     {
         world.OnContainerStart += (_, task) => Migrations += task.ServiceAnnotations.Name == "migrate" ? 1 : 0;
         foreach (var agent in world.Agents.Values)
@@ -63,6 +63,12 @@ internal sealed class Shop(SimWorld world)
         var description = new NodeDescription { Capabilities = { NodeCapabilities.All.Select(c => c.Name) } };
         var managers = View.Nodes.WithRole(NodeRole.Manager).Select(n => new Node(n) { Description = description });
         await Manager.Store.CommitAllAsync([.. managers.Select(node => new StoreTransaction().Update(node))], default);
+    }
+
+    /// <summary>Deploys, writes 1 to every volume, and enables backups.</summary>
+    public async Task OpenAsync()
+    {
+        await StartAsync();
         await DeployAsync(version: 1);
         Write(1);
         var settings = new BackupSettings { Schedule = "0 3 1 7 *", KeepLast = 100, PauseLimit = new Duration() };
@@ -205,7 +211,7 @@ internal sealed class Shop(SimWorld world)
         .Concat(View.All<SwarmTask>().Select(
             t => $"\n  {t.ServiceAnnotations.Name} {t.NodeId} {t.DesiredState} {t.Status.State} {t.Status.Err}")));
 
-    private ServiceSpec[] SpecsOf(int version)
+    public ServiceSpec[] SpecsOf(int version)
     {
         var database = SpecOf("db", $"{Behaviour.Good}:1", "w01", "db");
         database.Task.Restart = null;

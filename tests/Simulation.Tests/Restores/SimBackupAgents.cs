@@ -36,12 +36,20 @@ internal sealed class SimBackupAgents(SimWorld world) : IBackupAgents, IRestoreA
     public async Task<BackupReply> RunStagedAsync(
         string nodeId, BackupCommand command, WhileStopped whileStopped, CancellationToken cancellationToken)
     {
+        if (command is { Verb: BackupCommand.Types.Verb.Verify, Items: [{ Snapshot: { Replay: not null } point }] })
+        {
+            await Volumes.TravelAsync(nodeId, 1000, cancellationToken);
+            world.Wal.Replays.Try(point);
+            return new BackupReply();
+        }
+
         var contents = new List<int>();
         await whileStopped(CopyAsync, cancellationToken);
         var reply = new BackupReply();
         foreach (var (item, content) in command.Items.Zip(contents))
         {
-            var repository = world.Target.Open(command.Access, BackupNames.RepositoryOf(item.Volume), item.Password);
+            var name = BackupNames.RepositoryOf(item.Volume, command.Mode);
+            var repository = world.Target.Open(command.Access, name, item.Password);
             var upload = await repository.UploadAsync("", item.Snapshot, isLive: false, [], cancellationToken);
             world.Target.Contents[upload.SnapshotId] = content;
             await Volumes.TravelAsync(nodeId, 200, cancellationToken);
@@ -54,6 +62,12 @@ internal sealed class SimBackupAgents(SimWorld world) : IBackupAgents, IRestoreA
         async Task CopyAsync(CancellationToken stop)
         {
             await Volumes.TravelAsync(nodeId, 500, stop);
+            if (command.Mode == BackupMode.Base)
+            {
+                contents.Add(await world.Wal.Replays.TakeBaseAsync(nodeId, command, stop));
+                return;
+            }
+
             contents.AddRange(command.Items.Select(item => Volumes.Content.GetValueOrDefault((nodeId, item.Volume))));
         }
     }
@@ -91,7 +105,10 @@ internal sealed class SimBackupAgents(SimWorld world) : IBackupAgents, IRestoreA
         {
             await world.Target.ReachAsync(stream);
             await Volumes.TravelAsync(nodeId, 1000, stream);
-            _dumps[command.AsideName] = world.Target.Contents[command.Backup.Items[0].Snapshot.Id];
+            var snapshot = command.Backup.Items[0].Snapshot;
+            _dumps[command.AsideName] = snapshot.Replay is null
+                ? world.Target.Contents[snapshot.Id]
+                : world.Wal.Postgres.Promote(world.Wal.Replays.Replay(snapshot)).Id;
             Volumes.Content[(nodeId, command.AsideName)] = command.LoadsDump ? 0 : _dumps[command.AsideName];
             swap.Stage();
         }

@@ -20,8 +20,15 @@ internal sealed class SimTarget(SimWorld world) : IRepositories, IClusterUploads
 
     public IRepository Open(TargetAccess access, string name, string password)
     {
-        _repositories.TryAdd(name, new Repository(this));
-        return _repositories[name];
+        _repositories.TryAdd($"{access.Url}/{name}", new Repository(this));
+        return _repositories[$"{access.Url}/{name}"];
+    }
+
+    /// <summary>The complete ones of the swarm's present target. A change of the list changes the target.</summary>
+    public List<BackupSnapshot> SnapshotsIn(string name)
+    {
+        var access = world.Observer.Current.Find<BackupTarget>(BackupTarget.RowId)?.Access ?? new TargetAccess();
+        return ((Repository)Open(access, name, "")).Complete;
     }
 
     public Task<string> DerivePasswordAsync(string password, string name, CancellationToken cancellationToken) =>
@@ -51,6 +58,8 @@ internal sealed class SimTarget(SimWorld world) : IRepositories, IClusterUploads
         private readonly List<BackupSnapshot> _complete = [];
         private readonly List<BackupSnapshot> _incomplete = [];
 
+        public List<BackupSnapshot> Complete => _complete;
+
         public Task CreateAsync(CancellationToken cancellationToken) => target.ReachAsync(cancellationToken);
 
         public Task AddKeyAsync(string password, CancellationToken cancellationToken) =>
@@ -75,8 +84,9 @@ internal sealed class SimTarget(SimWorld world) : IRepositories, IClusterUploads
         {
             await target.ReachAsync(cancellationToken);
             var time = new Timestamp { Seconds = snapshot.Time.Seconds };
-            _incomplete.Add(new BackupSnapshot(snapshot) { Id = target.NewId(), Time = time, SizeBytes = 1 << 30 });
-            return new Upload(_incomplete[^1].Id, 1, 1 << 30, 1);
+            var list = snapshot.Mode == BackupMode.Wal ? _complete : _incomplete;
+            list.Add(new BackupSnapshot(snapshot) { Id = target.NewId(), Time = time, SizeBytes = 1 << 30 });
+            return new Upload(list[^1].Id, 1, 1 << 30, 1);
         }
 
         public async Task CompleteAsync(Upload upload, CancellationToken cancellationToken)
@@ -118,8 +128,15 @@ internal sealed class SimTarget(SimWorld world) : IRepositories, IClusterUploads
             Func<Stream, CancellationToken, Task> read,
             CancellationToken cancellationToken) => throw Unused();
 
+        /// <summary>Knows only keep-last and keep-hourly.</summary>
         public Task<IReadOnlyList<string>> FindExpiredAsync(
-            BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken) => throw Unused();
+            BackupSnapshot newest, BackupSettings settings, CancellationToken cancellationToken)
+        {
+            var all = Enumerable.Reverse(_complete).ToList();
+            var hourly = all.DistinctBy(snapshot => snapshot.Time.Seconds / 3600).Take((int)settings.KeepHourly);
+            var expired = all.Skip((int)settings.KeepLast).Except(hourly);
+            return Task.FromResult<IReadOnlyList<string>>([.. expired.Select(snapshot => snapshot.Id)]);
+        }
 
         public Task MarkSeriesAsync(long series, CancellationToken cancellationToken) => throw Unused();
 

@@ -53,4 +53,28 @@ public enum InjectedBug
 
     /// <summary>A deployment begins when it is sent, after its build.</summary>
     ForgetBeginnings,
+
+    /// <summary>wal_keep_size is reset, and not put back to the user's value.</summary>
+    ForgetKeepSize,
+
+    /// <summary>A receiver writes into the segments that its spool has kept.</summary>
+    ReceiveInPlace,
+
+    /// <summary>A server does not tell that it has removed WAL.</summary>
+    OverlookGaps,
+
+    /// <summary>A replay ends with the last whole segment.</summary>
+    IgnorePartialSegment,
+
+    /// <summary>An agent answers a seal without storing it.</summary>
+    ForgetSeals,
+
+    /// <summary>A spool deletes the segments that it should upload.</summary>
+    TrimBeforeUpload,
+
+    /// <summary>A receiver is taken for current without the server's position.</summary>
+    ConfirmBlindly,
+
+    /// <summary>A trial restores a base backup without its WAL.</summary>
+    TryBaseAlone,
 }

@@ -112,6 +112,7 @@ internal sealed class SimManager(SimWorld world, string id) : IManagerReachabili
         .AddSingleton<IClusterUploads>(world.Target)
         .AddSingleton<IBackupAgents>(world.Backups)
         .AddSingleton<IRestoreAgents>(world.Backups)
+        .AddSingleton<IWalAgents>(world.Wal)
         .AddSingleton<INodeStreams>(world.Backups)
         .AddSingleton(new ManagerContext(Store, Store, Life))
         .AddSingleton<TimeProvider>(Clock)

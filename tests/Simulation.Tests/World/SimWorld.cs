@@ -5,6 +5,7 @@ using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Simulation.Checkers;
 using SwarmOrleans.Tests.Simulation.ClusterVolumes;
 using SwarmOrleans.Tests.Simulation.Consensus;
+using SwarmOrleans.Tests.Simulation.Continuous;
 using SwarmOrleans.Tests.Simulation.Kernel;
 using SwarmOrleans.Tests.Simulation.Restores;
 using SwarmOrleans.Tests.Simulation.Sabotage;
@@ -58,6 +59,8 @@ internal sealed class SimWorld
     public SimTarget Target => field ??= new SimTarget(this);
 
     public SimBackupAgents Backups => field ??= new SimBackupAgents(this);
+
+    public SimWalAgents Wal => field ??= new SimWalAgents(this);
 
     public SimLocalVolumes LocalVolumes { get; }
 

@@ -112,6 +112,20 @@ public sealed class BackupTrialTests : BackupWorldTest
     }
 
     [Fact]
+    public async Task LongTrial_GivesWayToFrequentPauses_OnlyOnce()
+    {
+        await CreateAsync("files");
+        await StartEndlessTrialAsync();
+        Change<BackupTarget>(BackupTarget.RowId, target => target.Settings.Schedule = "*/5 * * * *");
+        World.BeforePause = stop => Task.Delay(TimeSpan.FromSeconds(5), Swarm.Time, stop);
+
+        await PassAsync(30 * 60);
+
+        Assert.Equal([true, false], _loads.Select(load => load.IsCancellationRequested));
+        Assert.Equal(7, World.At("/target/volumes/files").Count);
+    }
+
+    [Fact]
     public async Task Trial_EndsWithTheBackups()
     {
         await StartEndlessTrialAsync();

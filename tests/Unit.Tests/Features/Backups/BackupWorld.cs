@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Google.Protobuf.WellKnownTypes;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
@@ -14,6 +15,7 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
 {
     private readonly ConcurrentQueue<Action> _work = new();
     private readonly Dictionary<string, FakeRepository> _repositories = [];
+    private readonly TimeProvider _time;
     private Task? _loop;
 
     public BackupWorld(ISwarmStore store, TimeProvider time)
@@ -24,16 +26,25 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
         var checker = new RepositoryChecker(store, Repositories, guard, writes, time);
         var runner = new BackupRunner(store, Repositories, this, this, null!, checker, guard, time);
         var loop = new OffsiteBackupLoop(store, runner, checker, guard, time, NullLogger<OffsiteBackupLoop>.Instance);
-        var verifier = new BackupVerifier(store, writes, Repositories, this, null!, time);
+        _time = time;
+        Wal = new FakeWalAgents(this, time);
+        var archive = new WalArchive(store, Repositories, guard, Wal, time);
+        var receivers = new ReceiverChoice(Repositories, archive, Wal, new RandomIdSource(new Random(1)), time);
+        var streams = new WalLoop(store, Wal, receivers, archive, time);
+        var replays = new WalRestores(store, Repositories, archive, Wal, time);
+        var verifier = new BackupVerifier(store, writes, Repositories, this, replays, time);
         var trials = new BackupTrialLoop(store, verifier, time);
         Service = new BackupControlService(store, writes, Repositories, verifier, null!, time);
         _work.Enqueue(() => _loop = LoopGroup.RunAsync(
             CancellationToken.None,
             stop => loop.RunAsync(store.Leadership.Term, stop),
+            stop => streams.RunAsync(store.Leadership.Term, stop),
             stop => trials.RunAsync(store.Leadership.Term, stop)));
     }
 
     public BackupControlService Service { get; }
+
+    public FakeWalAgents Wal { get; }
 
     public TargetRepositories Repositories { get; }
 
@@ -54,6 +65,8 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
 
     /// <summary>What a scratch task does before it loads its dump.</summary>
     public Func<CancellationToken, Task> BeforeLoad { get; set; } = _ => Task.CompletedTask;
+
+    public Func<CancellationToken, Task> BeforePause { get; set; } = _ => Task.CompletedTask;
 
     public FakeRepository At(string path)
     {
@@ -101,19 +114,26 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
             await BeforeLoad(cancellationToken);
         }
 
+        if (command.Mode == BackupMode.Pause)
+        {
+            await BeforePause(cancellationToken);
+        }
+
         if (PausesFail && command.Mode == BackupMode.Pause)
         {
             throw new NodeStreamException("no staging space");
         }
 
         var item = Assert.Single(command.Items);
-        var repository = At($"{command.Access.Url}/{BackupNames.RepositoryOf(item.Volume)}");
+        var repository = At($"{command.Access.Url}/{BackupNames.RepositoryOf(item.Volume, item.Snapshot.Mode)}");
         if (command.Verb == BackupCommand.Types.Verb.Backup)
         {
             item.Snapshot.Contents ??= Contents;
+            item.Snapshot.Wal?.Until = _time.GetUtcNow().ToTimestamp();
             repository.Add(new BackupSnapshot(item.Snapshot) { SizeBytes = SizeBytes }, Content);
         }
-        else if (!repository.CanRestore(item.Snapshot.Id) || (command.Command.Length > 0 && !DumpsLoad))
+        else if (!repository.CanRestore((item.Snapshot.Replay?.Base ?? item.Snapshot).Id)
+            || (command.Command.Length > 0 && !DumpsLoad))
         {
             throw new NodeStreamException("it has failed");
         }

@@ -26,7 +26,8 @@ public sealed class OlderRestoreTests : IRepositories
         await using var engine = new DirectoryEngine();
         Directory.CreateDirectory(engine.PathOf("data", "old"));
         var volumes = new VolumeAccess(engine, new StagingArea(engine, "n"), new DiskBudget(time), time);
-        var agent = new BackupAgent(volumes, null!, null!, null!, new(), null!, this, time);
+        var wal = new WalAgent(null!, null!, null!, null!, this, time);
+        var agent = new BackupAgent(volumes, null!, null!, null!, new(), null!, wal, this, time);
         var snapshot = new BackupSnapshot { Id = _repository.Add(new BackupSnapshot(), "new").SnapshotId };
         var command = new BackupCommand { Verb = BackupCommand.Types.Verb.Restore, Access = new(), Force = true };
         command.Items.Add(new BackupItem { Volume = "data", Snapshot = snapshot });
