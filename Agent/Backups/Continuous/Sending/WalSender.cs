@@ -35,6 +35,7 @@ internal sealed class WalSender(
         """u8.ToArray();
 
     private readonly Channel<string> _lines = Channel.CreateBounded<string>(1);
+    private readonly Channel<WalPosition> _answers = Channel.CreateBounded<WalPosition>(1);
     private readonly AsyncSignal _asked = new();
     private int _questions;
     private bool _isCatchingUp;
@@ -44,7 +45,8 @@ internal sealed class WalSender(
         stop => connection.RunAsync(PassOutAsync, (_, _) => default, stop),
         PassInAsync,
         ReadMonitorAsync,
-        PollAsync);
+        PollAsync,
+        AnswerAsync);
 
     private async ValueTask PassOutAsync(ReadOnlyMemory<byte> data, CancellationToken cancellationToken)
     {
@@ -101,6 +103,15 @@ internal sealed class WalSender(
         }
     }
 
+    // A slow receiver must not hold up the polls, because psql learns of a shutdown only by its next query.
+    private async Task AnswerAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await stream.SendAsync(await _answers.Reader.ReadAsync(cancellationToken), cancellationToken);
+        }
+    }
+
     private async Task PollAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -119,7 +130,7 @@ internal sealed class WalSender(
             if (isAsked)
             {
                 var flushed = new WalPosition { Position = WalLayout.Parse(fields[2]), Time = before.ToTimestamp() };
-                await stream.SendAsync(flushed, cancellationToken);
+                _answers.Writer.TryWrite(flushed);
             }
         }
     }
