@@ -8,6 +8,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Daemon.Consoles;
 using SwarmOrleans.Daemon.DockerApi;
 using SwarmOrleans.EngineApi.Sockets;
+using SwarmOrleans.Silo;
 
 namespace SwarmOrleans.Daemon;
 
@@ -86,6 +87,8 @@ internal static class NodeCommand
         {
             Description = "with --executor auto: report a missing Docker engine, and use one that starts later",
         };
+        var pools = new AddressPoolFlags();
+        pools.AddTo(root);
         root.Add(expectDocker);
         root.Add(noPortChecks);
         root.Add(noDraining);
@@ -118,6 +121,7 @@ internal static class NodeCommand
                 JoinToken = result.GetValue(joinToken)!,
                 ForceNewCluster = result.GetValue(force),
                 Autolock = result.GetValue(autolock),
+                Ranges = RangesOf(pools.Read(result), result.GetValue(joinAddress)!, result.GetValue(standby)),
                 UnlockKey = result.GetValue(unlockKey) is { Length: > 0 } key ? UnlockKey.Parse(key) : null,
                 ElectionTimeoutMs = result.GetValue(election),
                 Executor = result.GetValue(executor),
@@ -155,6 +159,17 @@ internal static class NodeCommand
         }
 
         return await parsed.InvokeAsync(configuration);
+    }
+
+    private static NetworkRanges? RangesOf(AddressPools? pools, string joinAddress, bool isStandby)
+    {
+        if (pools is not null && (joinAddress.Length > 0 || isStandby))
+        {
+            throw new FormatException(
+                "--default-addr-pool: is for the node that creates a swarm, not for --join-addr or --standby");
+        }
+
+        return pools is null ? null : new NetworkRanges { Pools = pools.Ranges, SubnetSize = pools.MaskLength };
     }
 
     private static DockerApiOptions DockerApi(string[] given, string[] names, string? group, string? engine, string[] plainRegistries)

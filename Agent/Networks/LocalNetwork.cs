@@ -31,7 +31,9 @@ internal sealed record LocalNetwork(string Id, uint Number, string Gateways, boo
         var isEncrypted = network.DriverState?.Options.ContainsKey("encrypted") == true;
         if (isEncrypted && network.Spec?.Ingress == true)
         {
-            throw new TaskException($"network {name} is an encrypted ingress network, which is not supported");
+            throw new TaskException(
+                $"network {name} is an encrypted ingress network, which is not supported; create it without that "
+                + "option, and run \"swarmctl cluster update default --encrypt-traffic\"");
         }
 
         var subnets = network.Ipam?.Configs.Where(c => Subnet.TryParse(c.Subnet) is not null && Subnet.TryParseAddress(c.Gateway) is not null).ToList() ?? [];

@@ -17,6 +17,7 @@ using SwarmOrleans.Cli.Commands.Stacks;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Flags;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Cli.Projects;
 using SwarmOrleans.CommandLine;
 using SwarmOrleans.Compose.Shipping;
 using SwarmOrleans.Compose.Yaml;
@@ -31,16 +32,18 @@ public sealed class SwarmctlCommand
 
     private readonly RootCommand _root = new("Manage a SwarmOrleans cluster.");
     private readonly GlobalOptions _globals;
+    private readonly ProjectInput _project;
 
     private SwarmctlCommand(TextWriter output, TextWriter error, Func<string, CallInvoker>? connect, Func<Stream> input)
     {
         var globals = _globals = new GlobalOptions(output, error, connect, input);
+        _project = new ProjectInput(globals);
         globals.AddTo(_root);
         _root.Add(ClusterCommands.Create(globals));
         _root.Add(NodeCommands.Create(globals));
         _root.Add(ServiceCommands.Create(globals));
         _root.Add(StackCommands.Create(globals));
-        _root.Add(ComposeCommands.Create(globals));
+        _root.Add(ComposeCommands.Create(globals, _project));
         _root.Add(TaskCommands.Create(globals));
         _root.Add(ImageCommands.Create(globals));
         _root.Add(new ExecCommand(globals, isRun: false));
@@ -67,6 +70,8 @@ public sealed class SwarmctlCommand
         _root.Add(AuditCommand.Create(globals));
         _root.Add(new TimelineCommand(globals).Create());
         _root.Add(RaftToolCommand.Create());
+        _root.Add(VersionCommand.Create(globals));
+        _root.Add(CompletionCommand.Create(globals));
         HelpPages.AddTo(_root);
     }
 
@@ -93,8 +98,13 @@ public sealed class SwarmctlCommand
     /// <returns>0, <see cref="Failure"/>, or the exit status of a command in a task.</returns>
     public async Task<int> RunAsync(string[] args)
     {
+        if (await new Suggestions(_root, _globals, _project).TryWriteAsync(args))
+        {
+            return 0;
+        }
+
         var parsed = _root.Parse(ArgumentOrder.Arrange(_root, args));
-        if (UsageErrors.Describe("swarmctl", parsed) is { } usage)
+        if (UsageErrors.Describe("swarmctl", parsed, typed => Equivalents.AdviceFor(_root, typed)) is { } usage)
         {
             await _globals.Error.WriteLineAsync($"Error: {usage}");
             return Failure;
@@ -114,7 +124,7 @@ public sealed class SwarmctlCommand
                 configuration.ProcessTerminationTimeout = AbortFlags.SignalTimeout;
             }
 
-            return await parsed.InvokeAsync(configuration);
+            return await InvokeAsync(parsed, configuration);
         }
         catch (RpcException e)
             when (e is { StatusCode: StatusCode.Cancelled, Status.DebugException: OperationCanceledException })
@@ -131,6 +141,24 @@ public sealed class SwarmctlCommand
         {
             await _globals.Error.WriteLineAsync($"Error: {(e is OperationCanceledException ? "interrupted" : e.Message)}");
             return Failure;
+        }
+    }
+
+    private async Task<int> InvokeAsync(ParseResult parsed, InvocationConfiguration configuration)
+    {
+        // With --help, the values of other options may be invalid.
+        if (parsed.Action == parsed.CommandResult.Command.Action)
+        {
+            _globals.SetUpOutput(parsed);
+        }
+
+        try
+        {
+            return await parsed.InvokeAsync(configuration);
+        }
+        finally
+        {
+            _globals.Live.Finish();
         }
     }
 }

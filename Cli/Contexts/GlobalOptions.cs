@@ -26,11 +26,22 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
         Recursive = true,
     };
 
+    private readonly Option<ProgressMode> _progress = new("--progress")
+    {
+        Description = "progress on a terminal: auto, tty or plain",
+        Recursive = true,
+    };
+
     public ManagerSelection Manager { get; } = new(connect);
 
-    public EscapingWriter Output { get; } = new(output);
+    public LiveScreen Live { get; } = new(error, TimeProvider.System);
 
-    public EscapingWriter Error { get; } = new(error);
+    public EscapingWriter Output => field ??= new(Live.Above(output));
+
+    public EscapingWriter Error => field ??= new(Live.Above(Live.Writer));
+
+    /// <summary>Lists are for a person: they have the columns that matter most, and fit the terminal.</summary>
+    public bool FitsLists => Output.TableWidth is not null;
 
     /// <summary>What of the process a person sees.</summary>
     public TerminalInfo Terminal { get; set; } = TerminalInfo.None;
@@ -48,6 +59,22 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
         root.Add(_noResolve);
         root.Add(_format);
         root.Add(_fullDigests);
+        root.Add(_progress);
+    }
+
+    /// <summary>Chooses the forms of lists and progress.</summary>
+    public void SetUpOutput(ParseResult result)
+    {
+        var wantsAllColumns = ShowsIds(result) || ShowsDigests(result);
+        Output.TableWidth = Terminal.HasOutput && !wantsAllColumns ? Terminal.Width : null;
+
+        // A program behind a pipe, such as tee, would write into the rows.
+        var mode = result.GetValue(_progress);
+        var redraws = mode == ProgressMode.Tty || (mode == ProgressMode.Auto && Terminal.Redraws);
+        if (redraws && Terminal is { HasOutput: true, HasError: true })
+        {
+            Live.TurnOn(Terminal);
+        }
     }
 
     /// <summary>Path of the control socket.</summary>
@@ -102,6 +129,14 @@ internal sealed class GlobalOptions(TextWriter output, TextWriter error, Func<st
             Output.WriteLine(Json.Format(RegistrySecrets.Without(message)));
         }
     }
+}
+
+/// <summary>The values of <c>--progress</c>, as in Compose.</summary>
+internal enum ProgressMode
+{
+    Auto,
+    Tty,
+    Plain,
 }
 
 /// <summary>How results are shown.</summary>

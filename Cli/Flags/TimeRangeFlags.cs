@@ -10,7 +10,7 @@ internal sealed class TimeRangeFlags(string subject)
 {
     public Option<string?> Since { get; } = new("--since")
     {
-        Description = $"show {subject} since a timestamp (2030-01-01T12:00:00+02:00) or relative time (10m, 7d)",
+        Description = $"show {subject} since a timestamp (2030-01-01T12:00:00+02:00, 03:00) or relative time (10m, 7d)",
     };
 
     public Option<string?> Until { get; } = new("--until")
@@ -23,7 +23,7 @@ internal sealed class TimeRangeFlags(string subject)
     {
         var now = TimeProvider.System.GetUtcNow();
         var since = result.GetValue(Since) is { } first ? Timestamps.Parse(Since.Name, first, now) : null;
-        var until = result.GetValue(Until) is { } last ? Timestamps.Parse(Until.Name, last, now) : null;
+        var until = result.GetValue(Until) is { } last ? Timestamps.ParseEnd(Until.Name, last, now, since) : null;
         if (until?.CompareTo(since) < 0)
         {
             throw new CommandException("--until: must not be before --since; a relative time counts back from now");

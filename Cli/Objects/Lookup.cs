@@ -21,7 +21,13 @@ internal static class Lookup
         return One("node", text, [.. all.Where(n => NameOf(n) != text), .. MemberEngines.Disambiguate(named)], n => n.Id, NameOf);
     }
 
-    public static Task<Service> ServiceAsync(ControlRpc.ControlClient client, string text, CancellationToken cancellationToken) => FindAsync(
+    /// <summary>It takes no short name, but its error has the full one.</summary>
+    public static async Task<Service> ServiceAsync(
+        ControlRpc.ControlClient client, string text, CancellationToken cancellationToken) =>
+        await OrNullAsync(ExactServiceAsync(client, text, cancellationToken))
+        ?? throw ShortNames.NotFound(text, await ShortNames.ListAsync(client, text, cancellationToken));
+
+    public static Task<Service> ExactServiceAsync(ControlRpc.ControlClient client, string text, CancellationToken cancellationToken) => FindAsync(
         "service",
         text,
         async filters => (await client.ListServicesAsync(new ListServicesRequest { Filters = filters }, cancellationToken: cancellationToken)).Services,
@@ -70,7 +76,8 @@ internal static class Lookup
     {
         var request = new ListTasksRequest { Filters = new ListTasksRequest.Types.Filters { IdPrefixes = { text } } };
         var all = (await client.ListTasksAsync(request, cancellationToken: cancellationToken)).Tasks;
-        return One("task", text, all, t => t.Id, _ => "");
+        var named = all.Count == 0 ? await TaskNames.FindAsync(client, text, cancellationToken) : null;
+        return named ?? One("task", text, all, t => t.Id, _ => "");
     }
 
     /// <summary>Null if the lookup finds nothing.</summary>

@@ -19,6 +19,14 @@ internal static class StackServices
         return [.. (await client.ListServicesAsync(new ListServicesRequest { Filters = filter }, cancellationToken: cancellationToken)).Services.Where(s => s.PendingDelete == leaving)];
     }
 
+    /// <summary>What the files call a deployed service.</summary>
+    public static string KeyOf(string project, ServiceSpec spec)
+    {
+        var name = spec.Annotations.Name;
+        var hasPrefix = name.StartsWith($"{project}_", StringComparison.Ordinal);
+        return spec.Task.Project?.Service ?? (hasPrefix ? name[(project.Length + 1)..] : name);
+    }
+
     public static async Task<IReadOnlyList<Service>> NamedAsync(ControlRpc.ControlClient client, string project, string[] names, CancellationToken cancellationToken)
     {
         var services = await ListAsync(client, project, leaving: false, cancellationToken);

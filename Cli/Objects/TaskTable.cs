@@ -11,12 +11,27 @@ namespace SwarmOrleans.Cli.Objects;
 internal static class TaskTable
 {
     public static async Task WriteAsync(
-        GlobalOptions globals, ControlRpc.ControlClient client, IEnumerable<SwarmTask> tasks, bool all, ParseResult result, CancellationToken cancellationToken)
+        GlobalOptions globals,
+        ControlRpc.ControlClient client,
+        IEnumerable<SwarmTask> tasks,
+        bool all,
+        ParseResult result,
+        CancellationToken cancellationToken)
     {
+        var shown = Sort(tasks.Where(t => all || t.ShouldRun())).ToList();
+        if (globals.FitsLists)
+        {
+            // A service of which nothing runs shows how its tasks have ended.
+            var ended = tasks.GroupBy(task => task.ServiceId)
+                .Where(own => !all && !own.Any(task => task.ShouldRun()))
+                .SelectMany(own => Sort(own).DistinctBy(task => TaskNames.Of(task, task.NodeId)));
+            await TaskOverview.WriteAsync(globals, result, [.. Sort(shown.Concat(ended))], [], cancellationToken);
+            return;
+        }
+
         var nodes = globals.ShowsIds(result)
             ? []
             : (await client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken)).Nodes.ToDictionary(n => n.Id, Lookup.NameOf);
-        var shown = Sort(tasks.Where(t => all || t.ShouldRun())).ToList();
 
         // SwarmKit's columns, unless there is something to show beside them.
         string[] more = shown.Any(t => t.Status?.PortStatus is { Ports.Count: > 0 }) ? ["Ports"] : [];

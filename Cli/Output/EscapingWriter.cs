@@ -8,6 +8,9 @@ internal sealed class EscapingWriter(TextWriter raw) : TextWriter
     /// <summary>The underlying writer, for cursor movement and for data that must stay exact.</summary>
     public TextWriter Raw => raw;
 
+    /// <summary>The width that tables must fit; null for the complete tables that a pipe gets.</summary>
+    public int? TableWidth { get; set; }
+
     public override Encoding Encoding => raw.Encoding;
 
     public override void Write(char value) => Write(value.ToString());

@@ -10,11 +10,27 @@ public sealed record TerminalInfo(bool HasOutput, bool HasError, int Width, int 
     /// <summary>A script's: no stream is a terminal.</summary>
     public static readonly TerminalInfo None = new(false, false, int.MaxValue);
 
+    /// <summary>False if the user has turned colours off.</summary>
+    public bool HasColor { get; init; } = true;
+
+    /// <summary>False if the terminal cannot move its cursor, or the user wants plain progress.</summary>
+    public bool Redraws { get; init; } = true;
+
     /// <summary>Those of this process.</summary>
     public static TerminalInfo OfProcess()
     {
         var (output, error) = (!Console.IsOutputRedirected, !Console.IsErrorRedirected);
-        return output || error ? new TerminalInfo(output, error, OrUnlimited(Console.WindowWidth), OrUnlimited(Console.WindowHeight)) : None;
+        if (!output && !error)
+        {
+            return None;
+        }
+
+        return new TerminalInfo(output, error, OrUnlimited(Console.WindowWidth), OrUnlimited(Console.WindowHeight))
+        {
+            HasColor = string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR")),
+            Redraws = Environment.GetEnvironmentVariable("TERM") != "dumb"
+                && Environment.GetEnvironmentVariable("COMPOSE_PROGRESS") != "plain",
+        };
     }
 
     // Some terminals do not say.

@@ -36,6 +36,10 @@ internal sealed class BackgroundWait(GlobalOptions globals, ParseResult result)
             var cause = cancellationToken.IsCancellationRequested ? "interrupted" : "the manager is unavailable";
             throw new CommandException($"{cause}; {advice}");
         }
+        finally
+        {
+            EndStep();
+        }
     }
 
     /// <summary>On a terminal, a line replaces the last one if they differ only after a colon.</summary>
@@ -46,9 +50,27 @@ internal sealed class BackgroundWait(GlobalOptions globals, ParseResult result)
             return;
         }
 
-        var fits = globals.Terminal.HasError && _shown.Length < globals.Terminal.Width;
-        globals.Error.Raw.Write(fits && line.Split(':')[0] == _shown.Split(':')[0] ? "\e[1A\e[J" : "");
-        globals.Error.WriteLine(line);
+        if (!globals.Live.IsOn)
+        {
+            globals.Error.WriteLine(line);
+        }
+        else if (line.Split(':')[0] != _shown.Split(':')[0])
+        {
+            EndStep();
+        }
+
+        globals.Live.Set("", line);
         _shown = line;
+    }
+
+    // Its last line stays without a mark: only the caller knows whether it has succeeded.
+    private void EndStep()
+    {
+        if (globals.Live.IsOn && _shown.Length > 0)
+        {
+            globals.Live.Remove("");
+            globals.Error.WriteLine(_shown);
+            _shown = "";
+        }
     }
 }

@@ -56,31 +56,22 @@ internal sealed class LineDisplay(TextWriter output) : IProgressDisplay
 }
 
 /// <summary>Redraws progress in place on a terminal.</summary>
-internal sealed class TerminalDisplay(TextWriter output, int width) : IProgressDisplay
+internal sealed class TerminalDisplay(LiveScreen screen, string name) : IProgressDisplay
 {
-    // More places than this would scroll away.
-    private const int MaxSlots = 20;
-
-    private int _height;
+    private string _summary = "";
 
     public void Show(RolloutProgress progress, string note)
     {
-        var slots = progress.Wanted <= MaxSlots && progress.Current.Count <= MaxSlots
-            ? progress.Current.Select(LineOf)
-            : [];
-        Draw([LineDisplay.Summary(progress), .. slots, .. note.Length > 0 ? (string[])[note] : []]);
+        _summary = LineDisplay.Summary(progress);
+        var problems = progress.Current.Select(slot => slot.Problem()).Where(text => text.Length > 0).ToList();
+        string[] parts = [_summary, note, .. problems.Distinct().Take(3)];
+        var state = problems.Count > 0 ? RowState.Troubled : RowState.Working;
+        screen.Set(name, string.Join("; ", parts.Where(part => part.Length > 0)), state);
     }
 
-    public void End(string message) => output.WriteLine(ControlCharacters.Escape(message));
-
-    private static string LineOf(SlotAssessment slot) =>
-        $"{slot.Name()}: {slot.Task.Observed().ToString().ToLowerInvariant()}  {slot.Problem()}".TrimEnd();
-
-    // Up to the first line of the last time, and from there on again; a line that wraps would count as two.
-    private void Draw(List<string> lines)
+    public void End(string message)
     {
-        output.Write(_height > 0 ? $"\e[{_height}A\e[J" : "");
-        lines.ConvertAll(ControlCharacters.EscapeCell).ForEach(l => output.WriteLine(l.Length < width ? l : l[..Math.Max(0, width - 1)]));
-        _height = lines.Count;
+        screen.Set(name, $"{_summary}; {message}", RowState.Done);
+        screen.Finish();
     }
 }

@@ -5,57 +5,79 @@ namespace SwarmOrleans.Cli.Progress;
 /// <summary>Shows a deployment to the user: a line for each service.</summary>
 internal interface IStackDisplay
 {
-    void Show(IReadOnlyDictionary<string, string> lines);
+    void Show(IReadOnlyDictionary<string, ServiceLine> lines);
 
-    /// <summary>Prints a line that stays.</summary>
-    void Announce(string line);
+    /// <summary>Says that the new version of a service serves.</summary>
+    void Announce(string service, string line);
+
+    /// <summary>Says that a service gets a command, such as "Starting".</summary>
+    void Begin(string service, string verb, TextWriter report);
+
+    /// <summary>No more lines follow.</summary>
+    void End();
 }
+
+/// <summary>How the wait for a service stands.</summary>
+/// <param name="Text">In words.</param>
+/// <param name="State">As a mark.</param>
+/// <param name="IsIdle">The command has not changed it, and it is as it should be.</param>
+internal sealed record ServiceLine(string Text, RowState State, bool IsIdle = false);
 
 /// <summary>For scripts and files: the lines that have changed.</summary>
 internal sealed class StackLines(TextWriter output) : IStackDisplay
 {
     private readonly Dictionary<string, string> _last = new(StringComparer.Ordinal);
 
-    public void Announce(string line) => output.WriteLine(line);
+    public void Announce(string service, string line) => output.WriteLine(line);
 
-    public void Show(IReadOnlyDictionary<string, string> lines)
+    public void Begin(string service, string verb, TextWriter report) => report.WriteLine($"{verb} service {service}");
+
+    public void End() => output.Flush();
+
+    public void Show(IReadOnlyDictionary<string, ServiceLine> lines)
     {
         foreach (var (name, line) in lines)
         {
-            if (_last.GetValueOrDefault(name) != line)
+            if (_last.GetValueOrDefault(name) != line.Text)
             {
-                _last[name] = line;
-                output.WriteLine($"{name}: {line}");
+                _last[name] = line.Text;
+                output.WriteLine($"{name}: {line.Text}");
             }
         }
     }
 }
 
-/// <summary>Redraws a stack's progress in place on a terminal.</summary>
-internal sealed class StackScreen(TextWriter output, int width, int height) : IStackDisplay
+/// <summary>For a terminal: a live row for each service that changes.</summary>
+internal sealed class StackScreen(LiveScreen screen, bool showsIdle) : IStackDisplay
 {
-    private int _shown;
+    private readonly HashSet<string> _changing = [];
+    private readonly HashSet<string> _live = [];
 
-    public void Announce(string line)
+    public void Announce(string service, string line) => _live.Add(service);
+
+    public void Begin(string service, string verb, TextWriter report)
     {
-        output.Write(_shown > 0 ? $"\e[{_shown}A\e[J" : "");
-        output.WriteLine(ControlCharacters.EscapeCell(line));
-        _shown = 0;
+        _changing.Add(service);
+        screen.Set(service, verb.ToLowerInvariant());
     }
 
-    public void Show(IReadOnlyDictionary<string, string> lines)
-    {
-        // More than fit would scroll away, and could not be written over.
-        var maxLines = Math.Max(1, height - 2);
-        var widest = lines.Keys.Select(k => k.Length).DefaultIfEmpty().Max();
-        var texts = lines.Take(lines.Count > maxLines ? maxLines - 1 : maxLines).Select(l => $"{l.Key.PadRight(widest)}  {l.Value}").ToList();
-        if (texts.Count < lines.Count)
-        {
-            texts.Add($"and {lines.Count - texts.Count} more services");
-        }
+    public void End() => screen.Finish();
 
-        output.Write(_shown > 0 ? $"\e[{_shown}A\e[J" : "");
-        texts.ConvertAll(ControlCharacters.EscapeCell).ForEach(t => output.WriteLine(t.Length < width ? t : t[..Math.Max(0, width - 1)]));
-        _shown = texts.Count;
+    public void Show(IReadOnlyDictionary<string, ServiceLine> lines)
+    {
+        _changing.UnionWith(lines.Keys.Where(name => showsIdle || !lines[name].IsIdle));
+        var isBusy = lines.Any(line => _changing.Contains(line.Key) && line.Value.State != RowState.Done);
+        foreach (var (name, (text, state, _)) in lines)
+        {
+            // An idle service has a row only while the command waits for nothing else.
+            if (!_changing.Contains(name) && (isBusy || state == RowState.Done))
+            {
+                screen.Remove(name);
+                continue;
+            }
+
+            var watching = _live.Contains(name) ? "live, watching for failures" : "watching for failures";
+            screen.Set(name, text.Replace(GoalCheck.Verifying, watching, StringComparison.Ordinal), state);
+        }
     }
 }

@@ -6,7 +6,8 @@ namespace SwarmOrleans.Cli.Progress;
 internal static class StackDisplays
 {
     // Beside the standard output, which says what was changed.
-    public static IStackDisplay Of(GlobalOptions globals, bool isQuiet) => isQuiet ? new StackLines(TextWriter.Null)
-        : globals.Terminal.HasError ? new StackScreen(globals.Error.Raw, globals.Terminal.Width, globals.Terminal.Height)
-        : new StackLines(globals.Error);
+    public static IStackDisplay Of(GlobalOptions globals, bool isQuiet, bool showsIdle = false) =>
+        globals.Live.IsOn && !isQuiet
+            ? new StackScreen(globals.Live, showsIdle)
+            : new StackLines(isQuiet ? TextWriter.Null : globals.Error);
 }

@@ -1,4 +1,5 @@
 using SwarmOrleans.Cli.Contexts;
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
 
@@ -51,17 +52,9 @@ internal static class StackReport
 
         foreach (var change in changes)
         {
-            var what = change is { Action: Action.Update, Kind: not "service" } ? $"labels of {change.Kind}" : change.Kind;
-            output.WriteLine($"{Verb(change.Action, isDryRun)} {what} {change.Name}");
-            if (change is { OldSpec: not null, NewSpec: not null })
-            {
-                foreach (var line in SpecDifference.Of(change.OldSpec, change.NewSpec, style))
-                {
-                    output.WriteLine($"  {line}");
-                }
-            }
+            WriteDifference(output, change, isDryRun, style);
 
-            if (change.Note.Length > 0)
+            if (change.Note.Length > 0 && !(style.IsBrief && RepeatsNote(change)))
             {
                 output.WriteLine($"  {change.Note}");
             }
@@ -88,6 +81,30 @@ internal static class StackReport
         foreach (var kept in response.Changes.Where(c => c is { Action: Action.Keep, Note.Length: > 0 }))
         {
             output.WriteLine($"{(isDryRun ? "Would keep" : "Kept")} {kept.Kind} {kept.Name}: {kept.Note}");
+        }
+    }
+
+    private static bool RepeatsNote(StackChange change) =>
+        change.OldSpec?.Update?.Order == UpdateConfig.Types.UpdateOrder.StartFirst
+        && change.Note.StartsWith("updates start-first,", StringComparison.Ordinal);
+
+    private static void WriteDifference(TextWriter output, StackChange change, bool isDryRun, DifferenceStyle style)
+    {
+        var what = change is { Action: Action.Update, Kind: not "service" } ? $"labels of {change.Kind}" : change.Kind;
+        var heading = $"{Verb(change.Action, isDryRun)} {what} {change.Name}";
+        var old = change.OldSpec?.Clone();
+        var before = old?.Task?.Container?.Image.Split('@');
+        var after = change.NewSpec?.Task?.Container?.Image.Split('@');
+        if (style.IsBrief && before is [var name, var digest] && after is [_, var next] && after[0] == name)
+        {
+            heading += digest == next ? "" : $": new image {Digests.Shorten(next)}";
+            old!.Task.Container.Image = $"{name}@{next}";
+        }
+
+        output.WriteLine(heading);
+        foreach (var line in old is null || change.NewSpec is null ? [] : SpecDifference.Of(old, change.NewSpec, style))
+        {
+            output.WriteLine($"  {line}");
         }
     }
 

@@ -1,3 +1,4 @@
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration.Assessing;
 
@@ -44,7 +45,7 @@ internal sealed class StackWait(
     public async Task<IReadOnlyList<ServiceFailure>> RunAsync(IEnumerable<string> serviceIds, CancellationToken cancellationToken)
     {
         var waiting = serviceIds.ToHashSet(StringComparer.Ordinal);
-        var lines = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var lines = new SortedDictionary<string, ServiceLine>(StringComparer.Ordinal);
         while (waiting.Count > 0)
         {
             var pause = new PollInterval(time);
@@ -58,7 +59,7 @@ internal sealed class StackWait(
                 var name = state.Service.Spec.Annotations.Name;
                 var watch = WatchOf(state.Service.Id, name);
                 var status = watch.Observe(state, [.. _failures, .. Release?.Failures ?? []]);
-                lines[name] = Line(status, watch.FirstFailure);
+                lines[name] = LineOf(status, watch.FirstFailure);
                 Warnings.UnionWith(status.Progress.Warnings.Select(warning => $"{name}: {warning}"));
                 if (status.Outcome != Outcome.None)
                 {
@@ -99,12 +100,28 @@ internal sealed class StackWait(
         return line.Contains(closed, StringComparison.Ordinal) ? line : $"{line}; {closed}";
     }
 
+    private ServiceLine LineOf(ConvergenceStatus status, SwarmTask? failed)
+    {
+        var progress = status.Progress;
+        var entry = Release?.EntryOf(progress.Service.Id);
+        var isTroubled = ErrorsOf(progress).Any() || (entry is not null && ReleaseWatch.HasFailed(entry));
+        var state = status.Outcome switch
+        {
+            Outcome.Done => RowState.Done,
+            Outcome.Failed or Outcome.RolledBack => RowState.Failed,
+            Outcome.None when !isTroubled => RowState.Working,
+            _ => RowState.Troubled,
+        };
+        var isWell = state == RowState.Done || (state == RowState.Working && progress.HasConverged);
+        return new ServiceLine(Line(status, failed), state, isWell && Unchanged.Contains(progress.Service.Id));
+    }
+
     private async Task AnnounceAsync(RolloutProgress progress, CancellationToken cancellationToken)
     {
         if (Release?.Live is { } live
             && await live.ObserveAsync(Release.Current, progress, cancellationToken) is { } line)
         {
-            display.Announce(line);
+            display.Announce(progress.Service.Spec.Annotations.Name, line);
         }
     }
 

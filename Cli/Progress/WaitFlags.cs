@@ -29,7 +29,8 @@ internal sealed class WaitFlags
         }
 
         var name = changed.Spec.Annotations.Name;
-        var wait = new ConvergenceWait(ReadAsync, DisplayOf(globals, result.GetValue(_quiet)), TimeProvider.System);
+        var display = DisplayOf(globals, name, result.GetValue(_quiet));
+        var wait = new ConvergenceWait(ReadAsync, display, TimeProvider.System);
         try
         {
             await WaitGuard.RunAsync(
@@ -41,6 +42,12 @@ internal sealed class WaitFlags
         }
         catch (CommandException e)
         {
+            // After an interruption, only the row says what the service waits for.
+            if (!cancellationToken.IsCancellationRequested)
+            {
+                globals.Live.Remove(name);
+            }
+
             var report = new FailureReport(globals, result);
             if (await report.FindTaskAsync(wait.FailedTaskId, cancellationToken) is { } task)
             {
@@ -70,7 +77,8 @@ internal sealed class WaitFlags
     }
 
     // Progress goes to standard error, so that standard output has only the ID.
-    private static IProgressDisplay DisplayOf(GlobalOptions globals, bool isQuiet) => isQuiet ? new LineDisplay(TextWriter.Null)
-        : globals.Terminal.HasError ? new TerminalDisplay(globals.Error.Raw, globals.Terminal.Width)
-        : new LineDisplay(globals.Error);
+    private static IProgressDisplay DisplayOf(GlobalOptions globals, string name, bool isQuiet) =>
+        globals.Live.IsOn && !isQuiet
+            ? new TerminalDisplay(globals.Live, name)
+            : new LineDisplay(isQuiet ? TextWriter.Null : globals.Error);
 }

@@ -36,14 +36,6 @@ internal sealed record DeployedProject(string Name, IReadOnlyList<ServiceState> 
         return project with { Files = reader.Read(readsContent: false) };
     }
 
-    /// <summary>What the files call a deployed service.</summary>
-    public static string KeyOf(string project, Contracts.ServiceSpec spec)
-    {
-        var name = spec.Annotations.Name;
-        var hasPrefix = name.StartsWith($"{project}_", StringComparison.Ordinal);
-        return spec.Task.Project?.Service ?? (hasPrefix ? name[(project.Length + 1)..] : name);
-    }
-
     public ServiceState? Find(string key) =>
         Services.FirstOrDefault(state => state.Name == ProjectNames.Service(Name, key));
 

@@ -27,6 +27,9 @@ internal sealed class ProjectInput(GlobalOptions globals)
 
     private readonly StoredVariableInput _stored = new(globals);
 
+    // A file may be a pipe, which can be read only once.
+    private (ParseResult Of, ProjectSource Source)? _opened;
+
     public void AddTo(Command command) => Array.ForEach<Option>(
         [_files, _name, _directory, _profiles, _variables, _stored.Priority, _ignored, _compatibility], command.Add);
 
@@ -80,6 +83,11 @@ internal sealed class ProjectInput(GlobalOptions globals)
     public async Task<ProjectReader> OpenLocalAsync(
         ParseResult result, IReadOnlyList<string> services, CancellationToken cancellationToken)
     {
+        if (_opened is { } opened && opened.Of == result)
+        {
+            return new ProjectReader(opened.Source with { Services = services }, new StackFiles());
+        }
+
         var (files, directory) = (result.GetValue(_files) ?? [], result.GetValue(_directory));
         var given = result.GetValue(_variables) is { Length: > 0 } named ? named : Split(Environment.GetEnvironmentVariable("COMPOSE_ENV_FILES"), ",");
 
@@ -103,11 +111,20 @@ internal sealed class ProjectInput(GlobalOptions globals)
             HasLegacyNames = result.GetValue(_compatibility),
             Variables = variables,
         };
+        _opened = (result, source);
         return new ProjectReader(source, new StackFiles());
 
         Task<IReadOnlyList<VariableFile>> ReadVariablesAsync(string[] paths) =>
             ArgumentFiles.ReadVariablesAsync(globals, paths, cancellationToken);
     }
+
+    /// <summary>The keys of the named services.</summary>
+    public Task<string[]> KeysAsync(ParseResult result, Argument<string[]> services, CancellationToken stop) =>
+        new ServiceKeys(globals, this, result).ReadAsync(result.GetValue(services)!, stop);
+
+    /// <summary>The same without a swarm.</summary>
+    public Task<string[]> LocalKeysAsync(ParseResult result, Argument<string[]> services, CancellationToken stop) =>
+        new ServiceKeys(globals, this, result) { AsksSwarm = false }.ReadAsync(result.GetValue(services)!, stop);
 
     public static Argument<string[]> ServicesArgument() => new("SERVICE") { Arity = ArgumentArity.ZeroOrMore };
 

@@ -6,13 +6,33 @@ namespace SwarmOrleans.CommandLine;
 /// <summary>Describes an invalid command line in one line.</summary>
 public static class UsageErrors
 {
+    // A guess must not lead to an outage: "top" is no misspelling of "stop".
+    private static readonly string[] NeverSuggested =
+    [
+        "stop", "down", "rm", "remove", "restart", "drain", "pause", "leave", "disable", "reboot", "retire", "replace",
+        "demote", "revoke", "cancel", "detach", "release", "prune", "restore", "undo", "move", "remove-networks",
+    ];
+
     /// <summary>The error, or null if the command line is valid.</summary>
-    public static string? Describe(string program, ParseResult parsed)
+    /// <param name="program">Its name.</param>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="adviceFor">Gets an unknown command with its path; null leaves the advice to its spelling.</param>
+    public static string? Describe(string program, ParseResult parsed, Func<string, string?>? adviceFor = null)
     {
         var command = parsed.CommandResult.Command;
         var path = string.Join(' ', Lineage(command).Skip(1).Select(c => c.Name).Prepend(program));
         var help = $"see '{path} --help'";
         string Hint(string typed, IEnumerable<string> names) => Compose.Grammars.Spelling.Nearest(typed, names) is { } nearest ? $"did you mean \"{nearest}\"?" : help;
+
+        string CommandHint(string typed)
+        {
+            var names = command.Subcommands.Where(c => !c.Hidden).SelectMany(c => c.Aliases.Prepend(c.Name));
+
+            // Two edits turn any short word into any other.
+            var alike = names.Where(name => typed.Length > 4 || name.Intersect(typed).Count() * 2 > typed.Length);
+            var isHarmful = NeverSuggested.Contains(Compose.Grammars.Spelling.Nearest(typed, alike));
+            return adviceFor?.Invoke($"{path} {typed}") ?? (isHarmful ? help : Hint(typed, alike));
+        }
 
         // The nearest to --no-recreate would be its opposite, --force-recreate.
         IEnumerable<string> AlikeFlags(string typed) => FlagsOf(command).Where(
@@ -23,7 +43,7 @@ public static class UsageErrors
             ['-', _, ..] word when word.Split('=')[0] is var flag =>
                 $"unknown flag \"{flag}\" for \"{path}\"; {Hint(flag, AlikeFlags(flag))}",
             { } word when command.Subcommands.Count > 0 =>
-                $"unknown command \"{word}\" for \"{path}\"; {Hint(word, command.Subcommands.Where(c => !c.Hidden).SelectMany(c => c.Aliases.Prepend(c.Name)))}",
+                $"unknown command \"{word}\" for \"{path}\"; {CommandHint(word)}",
             { } word => $"unexpected argument \"{word}\"; {help}",
             _ when parsed.Errors.Count == 0 => null,
             _ when command.Action is null && parsed.Errors.All(e => e.SymbolResult is CommandResult) => $"\"{path}\" needs a command: {string.Join(", ", command.Subcommands.Select(c => c.Name))}; {help}",

@@ -38,6 +38,7 @@ internal sealed partial class ClusterEntry(SwarmStore store, ManagerOptions opti
                 if (view.Cluster is not null && (await store.CommitAsync(Entry(view), cancellationToken)).IsCommitted)
                 {
                     RestoredCluster.Forget(options.State.Path);
+                    WarnOfOtherPools(view.Cluster);
                     return;
                 }
             }
@@ -107,6 +108,19 @@ internal sealed partial class ClusterEntry(SwarmStore store, ManagerOptions opti
         (row.SiloAddr, row.Problem) = ("", "");
         return stored is null ? new StoreTransaction().Create(row) : new StoreTransaction().Update(row);
     }
+
+    private void WarnOfOtherPools(Cluster cluster)
+    {
+        var wanted = options.Ranges;
+        var isSame = wanted.Pools.SequenceEqual(cluster.DefaultAddressPool) && wanted.SubnetSize == cluster.SubnetSize;
+        if (wanted.Pools.Count > 0 && !isSame)
+        {
+            LogPoolsIgnored();
+        }
+    }
+
+    [LoggerMessage(5032, LogLevel.Warning, "--default-addr-pool is ignored: a swarm keeps the pools of its creation")]
+    private partial void LogPoolsIgnored();
 
     [LoggerMessage(5031, LogLevel.Warning, "waiting for a leader: {Reason}")]
     private partial void LogWaitingForLeader(string reason);

@@ -10,6 +10,8 @@ internal static class CommandExamples
         ["compose"] = ["compose up --build", "compose logs --follow web", "compose rollback"],
         ["compose up"] = ["compose up --build", "compose up --dry-run"],
         ["compose down"] = ["compose down", "compose down worker"],
+        ["compose restart"] = ["compose restart --rolling web"],
+        ["events"] = ["events --since 03:00 --kind exit,oom"],
         ["compose ps"] = ["compose ps", "compose -p shop ps web"],
         ["compose logs"] = ["compose logs --follow --tail 100 web", "compose logs --since 10m"],
         ["compose exec"] = ["compose exec db psql -U postgres"],

@@ -55,5 +55,10 @@ internal sealed record CommandGroup(string Title, IReadOnlyList<(string Name, st
             ("access", "Issue and revoke tokens for the web console"),
             ("audit", "Show who changed what"),
         ]),
+        new("Other commands",
+        [
+            ("version", "Show the versions of swarmctl and of the nodes"),
+            ("completion", "Print the completion script for a shell"),
+        ]),
     ];
 }

@@ -22,7 +22,7 @@ internal static class AccessCommands
     private static Command List(GlobalOptions globals) => ListCommand.Create<AccessToken>(
         globals,
         "access tokens",
-        new TextTable("ID", "Name", "Role", "Created", "Expires", "Used"),
+        new TextTable("ID", "Name", "Role", "Created", "Expires", "Used") { Optional = ["Created"] },
         async (result, cancellationToken) =>
             (await Client(globals, result).ListAccessTokensAsync(new ListAccessTokensRequest(), cancellationToken: cancellationToken)).Tokens,
         t => t.Id,

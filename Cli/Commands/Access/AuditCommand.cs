@@ -21,10 +21,11 @@ internal static class AuditCommand
         command.SetAction(async (result, cancellationToken) =>
         {
             var now = TimeProvider.System.GetUtcNow();
+            var start = result.GetValue(since) is { } first ? Timestamps.Parse(since.Name, first, now) : null;
             var request = new ListAuditRecordsRequest
             {
-                Since = result.GetValue(since) is { } first ? Timestamps.Parse(since.Name, first, now) : null,
-                Until = result.GetValue(until) is { } last ? Timestamps.Parse(until.Name, last, now) : null,
+                Since = start,
+                Until = result.GetValue(until) is { } last ? Timestamps.ParseEnd(until.Name, last, now, start) : null,
                 User = result.GetValue(user) ?? "",
                 Target = result.GetValue(target) ?? "",
                 DeniedOnly = result.GetValue(denied),

@@ -39,11 +39,14 @@ internal static class CopyCommand
                 : null;
             var remote = problem is not null ? throw new CommandException(problem) : isUpload ? destination : source;
             List<string> targets = [remote.Target!];
-            if (project is not null)
+            var named = project is null
+                ? null
+                : await new ServiceKeys(globals, project, result).FindAsync(remote.Target!, cancellationToken);
+            if (named is { Replica: null })
             {
-                var name = await project.ReadNameAsync(result, cancellationToken);
+                var name = await project!.ReadNameAsync(result, cancellationToken);
                 var client = globals.Client(result);
-                var services = await StackServices.NamedAsync(client, name, [remote.Target!], cancellationToken);
+                var services = await StackServices.NamedAsync(client, name, [named.Key], cancellationToken);
                 var states = await StackState.ReadAsync(globals.Connect(result), services, cancellationToken);
                 if (states.Count == 0)
                 {

@@ -54,7 +54,11 @@ internal sealed class ExecCommand : Command
         {
             var spec = SpecOf(result, isRun, project is not null && !result.GetValue(_noTty) && globals.Terminal.HasOutput && !Console.IsInputRedirected);
             var request = isRun ? new ExecRequest { Run = spec } : new ExecRequest { Exec = spec };
-            request.Target = result.GetValue(_target)!;
+            var target = project is null
+                ? new ServiceKey(result.GetValue(_target)!)
+                : await new ServiceKeys(globals, project, result)
+                    .FindAsync(result.GetValue(_target)!, cancellationToken);
+            request.Target = target.Key;
             if (run is not null && await run.PrepareAsync(result, request, cancellationToken) is { } service)
             {
                 request.ServiceSpec = service;
@@ -63,7 +67,8 @@ internal sealed class ExecCommand : Command
             else if (project is not null)
             {
                 var name = ProjectNames.Service(await project.ReadNameAsync(result, cancellationToken), request.Target);
-                request.Target = result.GetValue(_index) is { } slot ? $"{name}.{slot}" : name;
+                var replica = result.GetValue(_index) is { } slot ? $"{slot}" : target.Replica;
+                request.Target = replica is null ? name : $"{name}.{replica}";
             }
 
             using var session = await OpenAsync(globals, result, request, cancellationToken);

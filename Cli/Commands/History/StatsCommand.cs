@@ -61,7 +61,7 @@ internal static class StatsCommand
         var request = new ListUsageRequest { Scope = scope };
         foreach (var name in names)
         {
-            request.Ids.Add(scope == Scope.Nodes ? (await Lookup.NodeAsync(client, name, cancellationToken)).Id : (await Lookup.ServiceAsync(client, name, cancellationToken)).Id);
+            request.Ids.Add(scope == Scope.Nodes ? (await Lookup.NodeAsync(client, name, cancellationToken)).Id : (await ShortNames.ServiceAsync(client, name, cancellationToken)).Id);
         }
 
         return request;

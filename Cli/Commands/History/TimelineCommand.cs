@@ -14,12 +14,22 @@ namespace SwarmOrleans.Cli.Commands.History;
 internal sealed class TimelineCommand(GlobalOptions globals)
 {
     private const int MaxLimit = 10_000;
+    private const string Indent = "  ";
+
+    private static readonly Dictionary<string, TimelineEvent.Types.Kind> Kinds =
+        Enum.GetValues<TimelineEvent.Types.Kind>().Skip(1).ToDictionary(kind => kind.ToString().ToLowerInvariant());
 
     private readonly TimeRangeFlags _range = new("events");
     private readonly Option<bool> _follow = new("--follow", "-f") { Description = "follow new events" };
     private readonly Option<string?> _stack = new("--stack") { Description = "only events of this stack or project" };
     private readonly Option<string?> _service = new("--service") { Description = "only events of this service" };
     private readonly Option<string?> _node = new("--node") { Description = "only events on this node" };
+    private readonly Option<string[]> _kinds = new("--kind")
+    {
+        Description = $"only events of these kinds, separated by commas: {string.Join(", ", Kinds.Keys)}",
+        HelpName = "KIND",
+    };
+
     private readonly Option<int> _limit = new("--limit")
     {
         Description = "number of newest events to show, at most 10000",
@@ -30,8 +40,9 @@ internal sealed class TimelineCommand(GlobalOptions globals)
     {
         var command = new Command("events", "Show the exits, releases, backups and problems of the last 30 days")
         {
-            _range.Since, _range.Until, _follow, _stack, _service, _node, _limit,
+            _range.Since, _range.Until, _follow, _stack, _service, _node, _kinds, _limit,
         };
+        _kinds.CompletionSources.Add([.. Kinds.Keys]);
         command.SetAction(RunAsync);
         return command;
     }
@@ -45,6 +56,16 @@ internal sealed class TimelineCommand(GlobalOptions globals)
         }
 
         return result.GetValue(option) ?? "";
+    }
+
+    private static TimelineEvent.Types.Kind KindOf(string word)
+    {
+        if (!Kinds.TryGetValue(word.Trim().ToLowerInvariant(), out var kind))
+        {
+            throw new InvalidValueException("--kind", word, $"must be one of {string.Join(", ", Kinds.Keys)}");
+        }
+
+        return kind;
     }
 
     private static string LineOf(TimelineEvent happened)
@@ -117,6 +138,7 @@ internal sealed class TimelineCommand(GlobalOptions globals)
             Stack = NameIn(result, _stack),
             Service = NameIn(result, _service),
             Node = NameIn(result, _node),
+            Kinds = { (result.GetValue(_kinds) ?? []).SelectMany(list => list.Split(',')).Select(KindOf).Distinct() },
             Limit = result.GetValue(_limit),
         };
         if (query.Limit is < 1 or > MaxLimit)
@@ -128,7 +150,7 @@ internal sealed class TimelineCommand(GlobalOptions globals)
         var client = globals.Client(result);
         if (query.Service.Length > 0)
         {
-            var service = await Lookup.OrNullAsync(Lookup.ServiceAsync(client, query.Service, cancellationToken));
+            var service = await ShortNames.InHistoryAsync(globals.Connect(result), query.Service, cancellationToken);
             query.Service = service?.Spec.Annotations.Name ?? Unknown("service", query.Service);
         }
 
@@ -157,7 +179,9 @@ internal sealed class TimelineCommand(GlobalOptions globals)
         {
             foreach (var line in list.Events.Select(LineOf).Select(ControlCharacters.EscapeCell))
             {
-                globals.Output.WriteLine(globals.ShowsDigests(result) ? line : Digests.Shorten(line));
+                var text = globals.ShowsDigests(result) ? line : Digests.Shorten(line);
+                var parts = WordWrap.Split(text, (globals.Output.TableWidth ?? int.MaxValue) - Indent.Length);
+                globals.Output.WriteLine(string.Join($"\n{Indent}", parts));
             }
         }
 

@@ -4,7 +4,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Cli.Commands.Images;
 
 /// <summary>Builds images in the local engine. If that is a node's, it hands them over to its clean-up.</summary>
-/// <param name="progress">Gets the output of builds, and warnings.</param>
+/// <param name="progress">Gets warnings.</param>
 /// <param name="engine">The local engine.</param>
 /// <param name="isOnNode">Whether the engine is a node's.</param>
 /// <param name="hasBuildx">False for the classic builder.</param>
@@ -27,9 +27,9 @@ internal sealed class ImageBuilder(TextWriter progress, EngineConnection engine,
     }
 
     /// <returns>The image's ID.</returns>
-    public async Task<string> BuildAsync(ImageBuild build, bool isConcurrent, CancellationToken cancellationToken)
+    public async Task<string> BuildAsync(ImageBuild build, BuildOutput output, CancellationToken cancellationToken)
     {
-        var docker = new LocalDocker(progress, engine) { IsConcurrent = isConcurrent };
+        var docker = new LocalDocker(output, engine);
         if (!isOnNode)
         {
             return await docker.BuildAsync(build, hasBuildx, _ => Task.CompletedTask, cancellationToken);

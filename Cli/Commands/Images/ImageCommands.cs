@@ -62,7 +62,10 @@ internal static class ImageCommands
         return ListCommand.Create<ImageStatus>(
             globals,
             "images",
-            new TextTable("Name", "Tags", "Digest", "Platform", "Size", "Pushed", "Copies", "Services"),
+            new TextTable("Name", "Tags", "Digest", "Platform", "Size", "Pushed", "Copies", "Services")
+        {
+            Optional = ["Platform", "Pushed", "Copies"],
+        },
             async (result, cancellationToken) =>
             {
                 var response = await (await ConnectAsync(globals, result, cancellationToken)).ListImagesAsync(new ListImagesRequest(), cancellationToken: cancellationToken);

@@ -41,6 +41,7 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
     public async Task<PushImageResponse> PushLocalAsync(
         EngineConnection engine, string image, string id, SwarmImage target, CancellationToken cancellationToken)
     {
+        globals.Live.Set(target.Name, "pushing", RowState.Detail);
         try
         {
             var local = await engine.OpenImageAsync(id, Platform == ImagePlatform.OfEngine, cancellationToken);
@@ -102,6 +103,7 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
     /// <exception cref="InvalidDataException">A layer does not match its digest.</exception>
     public async Task<PushImageResponse> PushAsync(ImageArchive archive, SwarmImage target, CancellationToken cancellationToken)
     {
+        _progress.Image = target.Name;
         for (var attempt = 1; ; attempt++)
         {
             try
@@ -220,7 +222,13 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
         var sent = _progress.Sent;
         request.Expires = Expires;
         var response = await _client.PushImageAsync(request, cancellationToken: cancellationToken);
-        await globals.Error.WriteLineAsync($"Pushed {request.Name}:{request.Tag}: sent {Text.Size(sent)} of {Text.Size(request.Blobs.Sum(blob => blob.Size))}");
+        globals.Live.Remove(request.Name);
+        if (!globals.Live.IsOn || !Expires)
+        {
+            var size = Text.Size(request.Blobs.Sum(blob => blob.Size));
+            globals.Error.WriteLine($"Pushed {request.Name}:{request.Tag}: sent {Text.Size(sent)} of {size}");
+        }
+
         StackReport.Warn(globals, response.Warnings);
         return response;
     }

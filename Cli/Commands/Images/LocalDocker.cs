@@ -12,15 +12,12 @@ namespace SwarmOrleans.Cli.Commands.Images;
 /// <summary>The user's <c>docker</c> command, with its own context, builder and credentials.</summary>
 /// <param name="progress">Gets the standard output of builds.</param>
 /// <param name="engine">Answers sooner than another command would start.</param>
-internal sealed class LocalDocker(TextWriter progress, EngineConnection engine)
+internal sealed class LocalDocker(BuildOutput progress, EngineConnection engine)
 {
     private const int EmptyTarSize = 1024;
 
     // Docker's and Podman's.
     private static readonly string[] MissingImageErrors = ["no such image", "image not known"];
-
-    /// <summary>Other builds run at the same time, so each line of output names its service.</summary>
-    public bool IsConcurrent { get; init; }
 
     /// <summary>The image's id; null if the engine does not have it, or not for this platform.</summary>
     public static async Task<string?> FindAsync(string image, string? platform, CancellationToken cancellationToken)
@@ -212,9 +209,9 @@ internal sealed class LocalDocker(TextWriter progress, EngineConnection engine)
     private async Task RunBuildAsync(
         ProcessSpec start, ImageBuild build, Func<string, Task> onLine, CancellationToken cancellationToken)
     {
-        var prefix = IsConcurrent ? $"{build.Service} | " : "";
-        start.Pipes |= IsConcurrent ? Pipes.Error : Pipes.None;
-        if (IsConcurrent && Environment.GetEnvironmentVariable("BUILDKIT_PROGRESS") == "tty")
+        progress.Begin();
+        start.Pipes |= progress.TakesErrors ? Pipes.Error : Pipes.None;
+        if (progress.TakesErrors && Environment.GetEnvironmentVariable("BUILDKIT_PROGRESS") == "tty")
         {
             start.Environment["BUILDKIT_PROGRESS"] = "plain";
         }
@@ -222,25 +219,26 @@ internal sealed class LocalDocker(TextWriter progress, EngineConnection engine)
         using var process = Start(start);
         using var stop = cancellationToken.Register(() => process.Kill(KillScope.Tree));
         var input = process.CompleteInputAsync(build.Input, CancellationToken.None);
-        var errors = IsConcurrent ? RelayAsync(process.Error, prefix, cancellationToken) : Task.CompletedTask;
+        var errors = progress.TakesErrors ? RelayAsync(process.Error, cancellationToken) : Task.CompletedTask;
         while (await process.Output.ReadLineAsync(cancellationToken) is { } line)
         {
             await onLine(line);
-            await progress.WriteLineAsync(prefix + line);
+            progress.Add(line);
         }
 
         await Task.WhenAll(input, errors, process.WaitForExitAsync(cancellationToken));
+        progress.End(hasSucceeded: process.ExitCode == 0);
         if (process.ExitCode != 0)
         {
             throw new CommandException($"the build of service {build.Service} has failed with status {process.ExitCode}; nothing was deployed");
         }
     }
 
-    private async Task RelayAsync(StreamReader source, string prefix, CancellationToken cancellationToken)
+    private async Task RelayAsync(StreamReader source, CancellationToken cancellationToken)
     {
         while (await source.ReadLineAsync(cancellationToken) is { } line)
         {
-            await progress.WriteLineAsync(prefix + line);
+            progress.Add(line);
         }
     }
 

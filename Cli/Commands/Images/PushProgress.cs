@@ -14,7 +14,10 @@ internal sealed class PushProgress(GlobalOptions globals, TimeProvider time)
     /// <summary>The bytes that all uploads have sent, before compression.</summary>
     public long Sent { get; private set; }
 
-    private TimeSpan Interval => TimeSpan.FromSeconds(globals.Terminal.HasError ? 0.2 : 5);
+    /// <summary>The name of its row on a terminal.</summary>
+    public string Image { get; set; } = "";
+
+    private TimeSpan Interval => TimeSpan.FromSeconds(globals.Live.IsOn ? 0.2 : 5);
 
     public void Begin(ImageBlob blob, long resumed)
     {
@@ -33,16 +36,23 @@ internal sealed class PushProgress(GlobalOptions globals, TimeProvider time)
             if (time.GetElapsedTime(_shownAt) >= Interval)
             {
                 _shownAt = time.GetTimestamp();
-                Show(blob, $"{Text.Size(_done)} of {Text.Size(blob.Size)}", isLast: false);
+                Show(blob, $"{Text.Size(_done)} of {Text.Size(blob.Size)}");
             }
         }
     }
 
-    public void End(ImageBlob blob) => Show(blob, $"uploaded {Text.Size(blob.Size)}", isLast: true);
+    public void End(ImageBlob blob) => Show(blob, $"uploaded {Text.Size(blob.Size)}");
 
-    private void Show(ImageBlob blob, string text, bool isLast)
+    private void Show(ImageBlob blob, string text)
     {
         var line = $"{ImageManifest.Abbreviate(blob.Digest)}: {text}";
-        globals.Error.Raw.Write(globals.Terminal.HasError ? $"\r{line}\e[K{(isLast ? "\n" : "")}" : line + Environment.NewLine);
+        if (globals.Live.IsOn)
+        {
+            globals.Live.Set(Image, $"pushing {line}", RowState.Detail);
+        }
+        else
+        {
+            globals.Error.WriteLine(line);
+        }
     }
 }

@@ -23,7 +23,7 @@ internal sealed class ComposeLifecycleCommands(GlobalOptions globals, ProjectInp
         command.SetAction(async (result, cancellationToken) =>
         {
             var actions = new ServiceActions(globals, result, timeout.Read(result));
-            var named = result.GetValue(services)!;
+            var named = await input.KeysAsync(result, services, cancellationToken);
             var project = await DeployedProject.ReadAsync(globals, input, result, named, cancellationToken);
             var selected = project.Select(named);
             if (named.Length == 0)
@@ -49,7 +49,7 @@ internal sealed class ComposeLifecycleCommands(GlobalOptions globals, ProjectInp
         };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var named = result.GetValue(services)!;
+            var named = await input.KeysAsync(result, services, cancellationToken);
             var timeout = limit.Read(result);
             var project = await DeployedProject.ReadAsync(globals, input, result, named, cancellationToken);
             var selected = project.Select(named);
@@ -80,14 +80,23 @@ internal sealed class ComposeLifecycleCommands(GlobalOptions globals, ProjectInp
         {
             Description = "do not restart the services that depend on them with \"restart: true\"",
         };
+        var rolling = new Option<bool>("--rolling")
+        {
+            Description = "replace the tasks as an update does, so that the other replicas keep serving",
+        };
         var command = new Command("restart", "Restart containers in dependency order; changed files need \"up\"")
         {
-            services, timeout, noDeps,
+            services, timeout, noDeps, rolling,
         };
         command.SetAction(async (result, cancellationToken) =>
         {
+            if (result.GetValue(rolling) && timeout.Read(result) is not null)
+            {
+                throw new CommandException("--rolling cannot be combined with --timeout; it uses stop_grace_period");
+            }
+
             var actions = new ServiceActions(globals, result, timeout.Read(result));
-            var named = result.GetValue(services)!;
+            var named = await input.KeysAsync(result, services, cancellationToken);
             var followsLinks = named.Length > 0 && !result.GetValue(noDeps);
             var project = await DeployedProject.ReadAsync(
                 globals, input, result, followsLinks ? [] : named, cancellationToken);
@@ -96,7 +105,16 @@ internal sealed class ComposeLifecycleCommands(GlobalOptions globals, ProjectInp
             var scheduled = jobs.FindAll(state => state.Service.Spec.Schedule is not null);
             Warn(scheduled, "is a scheduled job, and is not restarted; \"service update --force\" runs it now");
             Warn(jobs.Except(scheduled), "is a job, and is not restarted; \"up --force-recreate\" runs it again");
-            await actions.StartAsync(Action.Restart, [.. selected.Except(jobs)], WaitGoal.Started, cancellationToken);
+            var others = selected.Except(jobs).ToList();
+            if (result.GetValue(rolling))
+            {
+                await new RollingReplacement(globals, result, project).RunAsync(others, cancellationToken);
+            }
+            else
+            {
+                await actions.StartAsync(Action.Restart, others, WaitGoal.Started, cancellationToken);
+            }
+
             SayIfEmpty(selected, "restart");
         });
         return command;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Grpc.Core;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Objects;
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Cli.Projects;
 using SwarmOrleans.Contracts;
@@ -33,6 +34,7 @@ internal sealed class OrderedRemoval(GlobalOptions globals, ParseResult result, 
             var states = project.Named(group);
             foreach (var state in states)
             {
+                globals.Live.Set(state.Name, "removing", RowState.Detail);
                 await RemoveAsync(state.Service, cancellationToken);
                 changes.Add(new StackChange
                 {
@@ -44,6 +46,7 @@ internal sealed class OrderedRemoval(GlobalOptions globals, ParseResult result, 
             }
 
             await WaitAsync(states.Select(state => state.Service.Id), cancellationToken);
+            globals.Live.Finish();
         }
 
         return changes;

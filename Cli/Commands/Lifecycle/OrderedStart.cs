@@ -58,7 +58,7 @@ internal sealed class OrderedStart(
         {
             foreach (var name in _graph.StartOrder(names).SelectMany(group => group))
             {
-                await commander.Output.WriteLineAsync($"Starting service {name}");
+                Display.Begin(name, "Starting", commander.Output);
             }
         }
         else
@@ -67,6 +67,7 @@ internal sealed class OrderedStart(
         }
 
         await WaitForAllAsync(cancellationToken);
+        Display.End();
         return _failures;
     }
 
@@ -81,7 +82,7 @@ internal sealed class OrderedStart(
             foreach (var name in ready)
             {
                 var verb = action == Action.Start ? "Starting" : "Restarting";
-                await commander.Output.WriteLineAsync($"{verb} service {name}");
+                Display.Begin(name, verb, commander.Output);
             }
 
             await commander.RunAsync(action, ready.Select(name => _services[name]), cancellationToken);

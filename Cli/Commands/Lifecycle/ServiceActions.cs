@@ -55,7 +55,7 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
 
         var start = new OrderedStart(globals, result, _commander, services)
         {
-            Display = StackDisplays.Of(globals, isQuiet: false),
+            Display = StackDisplays.Of(globals, isQuiet: false, showsIdle: true),
             Unchanged = [.. services.Select(service => service.Id)],
             Migrations = [.. StackWait.JobsAmong(services.Select(service => service.Spec))],
             Goal = goal,

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Objects;
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
@@ -66,6 +67,11 @@ internal sealed class ServiceCommander(GlobalOptions globals, ParseResult result
         var open = new Dictionary<string, OpenCommand>(StringComparer.Ordinal);
         foreach (var service in services)
         {
+            if (action == Action.Stop)
+            {
+                globals.Live.Set(service.Spec.Annotations.Name, "stopping", RowState.Detail);
+            }
+
             var command = await SendAsync(action, service, cancellationToken);
             open[service.Id] = new OpenCommand(command, new GracePeriod(TimeProvider.System, SuccessorTimeout));
         }
@@ -117,6 +123,11 @@ internal sealed class ServiceCommander(GlobalOptions globals, ParseResult result
         if (progress.Pending.Count > 0 && !open.Successors.IsOver(progress.AwaitsOnlySuccessors))
         {
             return false;
+        }
+
+        if (action == Action.Stop)
+        {
+            globals.Live.Remove(state.Name);
         }
 
         if (progress.Unreachable.Count > 0)

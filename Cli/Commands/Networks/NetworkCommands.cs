@@ -5,6 +5,7 @@ using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Compose.Stacks;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Networks;
@@ -151,7 +152,8 @@ internal static class NetworkCommands
 
     private static Command Inspect(GlobalOptions globals)
     {
-        return BatchCommand.Command(globals, "inspect", "Show details of networks", "NETWORK", async (result, name, cancellationToken) =>
+        var verbose = new Option<bool>("--verbose", "-v") { Description = "also show its peers, services and tasks" };
+        var command = BatchCommand.Command(globals, "inspect", "Show details of networks", "NETWORK", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
             var found = await Lookup.NetworkAsync(client, name, cancellationToken);
@@ -164,7 +166,41 @@ internal static class NetworkCommands
             }
 
             Write(globals.Output, network);
+            if (result.GetValue(verbose))
+            {
+                await WriteMembersAsync(globals.Output, client, network, cancellationToken);
+            }
         });
+        command.Add(verbose);
+        return command;
+    }
+
+    private static async Task WriteMembersAsync(
+        TextWriter output, Contracts.Control.ControlClient client, Network network, CancellationToken cancellationToken)
+    {
+        var options = new Grpc.Core.CallOptions(cancellationToken: cancellationToken);
+        var nodes = (await client.ListNodesAsync(new(), options)).Nodes;
+        var names = nodes.ToDictionary(node => node.Id, Lookup.NameOf);
+        var members = new NetworkMembers(network, nodes, (await client.ListTasksAsync(new(), options)).Tasks);
+        var summary = new Summary();
+        foreach (var peer in members.Peers)
+        {
+            summary.Add($"Peer {Lookup.NameOf(peer)}", NetworkMembers.AddressOf(peer));
+        }
+
+        var tasks = members.Tasks.ToLookup(task => task.ServiceId);
+        var services = (await client.ListServicesAsync(new(), options)).Services.Where(s => tasks.Contains(s.Id));
+        foreach (var service in services.OrderBy(s => s.Spec.Annotations.Name, StringComparer.Ordinal))
+        {
+            summary.Head($"Service {service.Spec.Annotations.Name}").Add("  VIP", members.AddressOf(service));
+            foreach (var task in tasks[service.Id])
+            {
+                var node = names.GetValueOrDefault(task.NodeId, task.NodeId);
+                summary.Add($"  {TaskNames.Of(task, node)}", $"{members.AddressOf(task)} on {node}");
+            }
+        }
+
+        summary.WriteTo(output);
     }
 
     private static void Write(TextWriter output, Network network)

@@ -19,6 +19,9 @@ internal static class NodeCommands
 {
     private const int MaxAttempts = 10;
 
+    private static readonly ListFormat Format =
+        new("ID", "Hostname", "Status", "Availability", "ManagerStatus", "EngineVersion");
+
     public static Command Create(GlobalOptions globals) => new("node", "Manage nodes")
     {
         List(globals),
@@ -40,7 +43,8 @@ internal static class NodeCommands
     private static Command List(GlobalOptions globals)
     {
         var quiet = new Option<bool>("--quiet", "-q") { Description = "only show IDs" };
-        var command = new Command("ls", "List nodes") { quiet };
+        var format = new Option<string?>("--format") { Description = ListFlags.FormatHelp };
+        var command = new Command("ls", "List nodes") { quiet, format };
         command.SetAction(async (result, cancellationToken) =>
         {
             var nodes = (await globals.Client(result).ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken)).Nodes
@@ -57,9 +61,18 @@ internal static class NodeCommands
                 return;
             }
 
+            if (result.GetValue(format) is { Length: > 0 } template)
+            {
+                Format.Write(globals.Output, template, isQuiet: false, nodes.Select(FieldsOf));
+                return;
+            }
+
             var hasConditions = nodes.Exists(n => NodeConditions.Current(n.Status).Count > 0);
             string[] columns = ["ID", "Name", "Membership", "Status", "Availability", "Manager Status"];
-            var table = new TextTable(hasConditions ? [.. columns, "Conditions"] : columns);
+            var table = new TextTable(hasConditions ? [.. columns, "Conditions"] : columns)
+            {
+                Optional = nodes.DistinctBy(Lookup.NameOf).Count() < nodes.Count ? [] : ["ID"],
+            };
             foreach (var node in nodes)
             {
                 string[] row =
@@ -81,6 +94,17 @@ internal static class NodeCommands
         });
         return command;
     }
+
+    // In the words of docker node ls.
+    private static Dictionary<string, object?> FieldsOf(Node node) => new()
+    {
+        ["ID"] = node.Id,
+        ["Hostname"] = node.Description?.Hostname ?? "",
+        ["Status"] = $"{node.Status?.State ?? NodeStatus.Types.State.Unknown}",
+        ["Availability"] = $"{node.Spec.Availability}",
+        ["ManagerStatus"] = node.ManagerStatus is { Leader: true } ? "Leader" : $"{node.ManagerStatus?.Reachability}",
+        ["EngineVersion"] = node.Description?.Engine?.EngineVersion ?? "",
+    };
 
     private static void WriteProblems(TextWriter output, IEnumerable<Node> nodes)
     {

@@ -48,12 +48,16 @@ internal sealed class DeploymentWait
     // Standard output is kept for JSON if that was asked for.
     private TextWriter Output => _globals.IsJson(_result) ? _globals.Error : _globals.Output;
 
-    /// <summary>Prints the release's number, as progress.</summary>
-    public void Announce()
+    /// <summary>Prints the release's number, as progress, unless live rows are going to follow the release.</summary>
+    public void Announce(bool isFollowed = false)
     {
         if (Release is not null)
         {
-            _globals.Error.WriteLine($"Release {Release.Current.Number} is running.");
+            if (!_globals.Live.IsOn || !isFollowed)
+            {
+                _globals.Error.WriteLine($"Release {Release.Current.Number} is running.");
+            }
+
             WarnOfRelease();
         }
     }
@@ -93,9 +97,10 @@ internal sealed class DeploymentWait
             await writer.WriteLineAsync(ReleaseTexts.Success(Release.Current, _stack));
             foreach (var entry in Release.Current.Services.Where(entry => entry.UntestedReason.Length > 0))
             {
-                await _globals.Error.WriteLineAsync(
-                    $"{entry.Name} is untested: {entry.UntestedReason}. "
-                    + "A readiness check, the label swarmorleans.ready=PORT/PATH, needs no visitors.");
+                var advice = _globals.Live.IsOn
+                    ? "Add the label swarmorleans.ready=PORT/PATH."
+                    : "A readiness check, the label swarmorleans.ready=PORT/PATH, needs no visitors.";
+                await _globals.Error.WriteLineAsync($"{entry.Name} is untested: {entry.UntestedReason}. {advice}");
             }
         }
 
@@ -104,6 +109,7 @@ internal sealed class DeploymentWait
         async Task WaitAsync(CancellationToken stop)
         {
             seen = await waitForServices(stop);
+            _globals.Live.Finish();
             if (Release is not null)
             {
                 await (AwaitsRelease ? Release.WaitForEndAsync(TimeProvider.System, stop) : Release.RefreshAsync(stop));

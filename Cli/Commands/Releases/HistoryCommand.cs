@@ -49,7 +49,10 @@ internal sealed class HistoryCommand(GlobalOptions globals, ProjectInput? projec
         else
         {
             var table = new TextTable(
-                "Release", "Started", "User", "Outcome", "Changed", "Commit", "Message", "Reason");
+                "Release", "Started", "User", "Outcome", "Changed", "Commit", "Message", "Reason")
+            {
+                Optional = ["User"],
+            };
             releases.ForEach(release => table.Add(ReleaseTexts.Row(release)));
             table.WriteTo(globals.Output);
         }

@@ -71,7 +71,7 @@ internal static class RolloutCommands
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = globals.Client(result);
-            var service = await Lookup.ServiceAsync(client, result.GetValue(name)!, cancellationToken);
+            var service = await ShortNames.ServiceAsync(client, result.GetValue(name)!, cancellationToken);
             var response = await client.GetServiceAsync(new GetServiceRequest { ServiceId = service.Id }, cancellationToken: cancellationToken);
             if (globals.IsJson(result))
             {
@@ -79,7 +79,7 @@ internal static class RolloutCommands
                 return;
             }
 
-            var table = new TextTable("Revision", "Since", "Image", "Replicas", "");
+            var table = new TextTable("Revision", "Since", "Image", "Replicas", "") { Optional = [] };
             foreach (var revision in response.Revisions)
             {
                 var isPresent = Equals(revision.SpecVersion, response.Service.SpecVersion);

@@ -22,7 +22,7 @@ internal static class RouteCommands
     private static Command List(GlobalOptions globals) => ListCommand.Create<RouteStatus>(
         globals,
         "routes",
-        new TextTable("Route", "Service", "Backends", "Certificate", "Expires", "Error"),
+        new TextTable("Route", "Service", "Backends", "Certificate", "Expires", "Error") { Optional = ["Expires"] },
         async (result, cancellationToken) =>
         {
             var list = await new Client(globals.Connect(result)).ListRoutesAsync(new ListRoutesRequest(), cancellationToken: cancellationToken);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Grpc.Core;
 using SwarmOrleans.Cli.Contexts;
+using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
@@ -12,15 +13,12 @@ namespace SwarmOrleans.Cli.Commands.Routes;
 /// <summary>Prints the URLs of a deployment's routes, and the state of their certificates.</summary>
 internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
 {
-    private const uint HttpPort = 80;
-    private const uint HttpsPort = 443;
-
     /// <param name="status">The route.</param>
     /// <param name="proxy">Null if the user may not read the proxy's settings.</param>
     public static string Line(RouteStatus status, IngressSpec? proxy)
     {
         var route = status.Route;
-        var url = UrlOf(route, proxy);
+        var url = ServiceAddresses.UrlOf(route, proxy);
         var certificate = status.Certificate is null ? "" : $" ({StateOf(status.Certificate)})";
         var destination = route.IsForwarded ? $"Route to {status.ServiceName}" : $"Redirect to {route.Redirect}";
         return $"{destination}: {url}{certificate}";
@@ -46,11 +44,14 @@ internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
                 return;
             }
 
-            var proxy = await FindProxyAsync(client, cancellationToken);
+            var proxy = await ServiceAddresses.FindProxyAsync(client, cancellationToken);
             var routes = list.Routes.Where(route => ids.Contains(route.ServiceId)).ToList();
             foreach (var route in routes)
             {
-                await output.WriteLineAsync(Line(route, proxy));
+                // A terminal hears only of a certificate that may need attention.
+                var isRoutine = route.Certificate is { Source: Source.Acme, NotAfter: not null, LastError: "" };
+                var shown = isRoutine && globals.Live.IsOn ? new RouteStatus(route) { Certificate = null } : route;
+                await output.WriteLineAsync(Line(shown, proxy));
             }
 
             if (response.Release is { JudgesRequests: false } release)
@@ -78,9 +79,9 @@ internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
                 return [];
             }
 
-            var proxy = await FindProxyAsync(client, cancellationToken);
+            var proxy = await ServiceAddresses.FindProxyAsync(client, cancellationToken);
             var served = list.Routes.Where(status => status.ServiceId == service.Id && IsServed(status));
-            return [.. served.Select(status => UrlOf(status.Route, proxy))];
+            return [.. served.Select(status => ServiceAddresses.UrlOf(status.Route, proxy))];
         }
         catch (RpcException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -90,26 +91,6 @@ internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
 
     private static bool IsServed(RouteStatus status) =>
         status is { Backends.Count: > 0, Problems.Count: 0, Certificate: null or { NotAfter: not null } };
-
-    private static string UrlOf(ServiceRoute route, IngressSpec? proxy)
-    {
-        var scheme = route.PlainHttp ? "http" : "https";
-        var port = (route.PlainHttp ? proxy?.HttpPort : proxy?.HttpsPort) ?? 0;
-        var isDefault = port == 0 || port == (route.PlainHttp ? HttpPort : HttpsPort);
-        return $"{scheme}://{route.Host}{(isDefault ? "" : $":{port}")}{route.Path}";
-    }
-
-    private static async Task<IngressSpec?> FindProxyAsync(Client client, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (await client.GetIngressAsync(new GetIngressRequest(), cancellationToken: cancellationToken)).Spec;
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
-        {
-            return null;
-        }
-    }
 
     private static string StateOf(RouteCertificate certificate)
     {

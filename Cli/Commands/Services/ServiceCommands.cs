@@ -36,7 +36,8 @@ internal static class ServiceCommands
     private static Command List(GlobalOptions globals)
     {
         var quiet = new Option<bool>("--quiet", "-q") { Description = "only show IDs" };
-        var command = new Command("ls", "List services") { quiet };
+        var format = new Option<string?>("--format") { Description = ListFlags.FormatHelp };
+        var command = new Command("ls", "List services") { quiet, format };
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = globals.Client(result);
@@ -54,8 +55,20 @@ internal static class ServiceCommands
                 return;
             }
 
+            if (globals.FitsLists && string.IsNullOrEmpty(result.GetValue(format)))
+            {
+                await ServiceOverview.WriteAsync(globals, result, services, cancellationToken);
+                return;
+            }
+
             var counts = await new AssessmentReader(globals.Connect(result), TimeProvider.System)
                 .CountAsync(services, cancellationToken);
+            if (result.GetValue(format) is { Length: > 0 } template)
+            {
+                var items = services.Select(service => ServiceFields.Of(service, counts[service.Id]));
+                ServiceFields.Format.Write(globals.Output, template, isQuiet: false, items);
+                return;
+            }
             // SwarmKit's columns, unless there is something to show beside them.
             string[] more = services.Any(s => Ports.Of(s).Count > 0) ? ["Ports"] : [];
             var table = new TextTable(["ID", "Name", "Image", "Replicas", .. more]);
@@ -95,7 +108,7 @@ internal static class ServiceCommands
         var command = BatchCommand.Command(globals, "inspect", "Show details and tasks of services", "SERVICE", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
-            var service = await Lookup.ServiceAsync(client, name, cancellationToken);
+            var service = await ShortNames.ServiceAsync(client, name, cancellationToken);
             if (globals.IsJson(result))
             {
                 globals.WriteJson(service);
@@ -123,7 +136,7 @@ internal static class ServiceCommands
             var services = new List<string>();
             await BatchCommand.DoAsync(
                 result.GetValue(names)!,
-                async name => services.Add((await Lookup.ServiceAsync(client, name, cancellationToken)).Id),
+                async name => services.Add((await ShortNames.ServiceAsync(client, name, cancellationToken)).Id),
                 () => services.Count == 0 ? Task.CompletedTask : WriteTasksAsync(globals, client, services, result.GetValue(all), result, cancellationToken));
         });
         return command;

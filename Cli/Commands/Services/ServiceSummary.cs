@@ -79,6 +79,12 @@ internal static class ServiceSummary
 
         AddResources(summary, " Reservations", task.Resources?.Reservations);
         AddResources(summary, " Limits", task.Resources?.Limits);
+        if (task.Resources?.SwapBytes is { } swap)
+        {
+            summary.Add(" Swap", swap < 0 ? "unlimited" : $"{swap} bytes");
+        }
+
+        summary.Add(" Swappiness", $"{task.Resources?.MemorySwappiness}");
     }
 
     private static void AddResources(Summary summary, string name, Resources? resources)

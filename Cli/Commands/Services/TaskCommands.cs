@@ -38,6 +38,12 @@ internal static class TaskCommands
                 return;
             }
 
+            if (globals.FitsLists)
+            {
+                await TaskOverview.WriteAsync(globals, result, tasks, vacant: [], cancellationToken);
+                return;
+            }
+
             var nodes = (await client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken)).Nodes.ToDictionary(n => n.Id, Lookup.NameOf);
             var table = new TextTable("ID", "Service", "Desired State", "Last State", "Node");
             var now = TimeProvider.System.GetUtcNow();

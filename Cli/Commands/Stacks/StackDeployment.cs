@@ -124,7 +124,10 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
         }
         else
         {
-            var style = new DifferenceStyle(result.GetValue(_showValues), globals.ShowsDigests(result));
+            var style = new DifferenceStyle(result.GetValue(_showValues), globals.ShowsDigests(result))
+            {
+                IsBrief = globals.Live.IsOn && !request.DryRun && !globals.ShowsDigests(result),
+            };
             StackReport.Write(globals.Output, response, request.DryRun, style, startsServices);
         }
     }

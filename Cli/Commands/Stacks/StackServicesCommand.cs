@@ -1,29 +1,17 @@
 using System.CommandLine;
-using System.Globalization;
+using SwarmOrleans.Cli.Commands.Services;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
-using Mode = SwarmOrleans.Contracts.ServiceSpec.ModeOneofCase;
-using Status = SwarmOrleans.Contracts.ListServiceStatusesResponse.Types.ServiceStatus;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
 /// <summary><c>swarmctl stack services</c>.</summary>
 internal static class StackServicesCommand
 {
-    private static readonly ListFormat Fields = new("ID", "Name", "Mode", "Replicas", "Image", "Ports");
-
-    private static readonly Dictionary<Mode, string> Modes = new()
-    {
-        [Mode.Replicated] = "replicated",
-        [Mode.Global] = "global",
-        [Mode.ReplicatedJob] = "replicated-job",
-        [Mode.GlobalJob] = "global-job",
-    };
-
     public static Command Create(GlobalOptions globals)
     {
         var stack = new Argument<string>("STACK");
@@ -35,7 +23,7 @@ internal static class StackServicesCommand
             var client = globals.Client(result);
             var filters = flags.Filters(result);
             var services = (await StackServices.ListAsync(client, result.GetValue(stack)!, leaving: false, cancellationToken, filters))
-                .Where(s => !filters["mode"].Any() || filters["mode"].Any(m => m == Modes.GetValueOrDefault(s.Spec.ModeCase)))
+                .Where(s => !filters["mode"].Any() || filters["mode"].Any(m => m == ServiceFields.Modes.GetValueOrDefault(s.Spec.ModeCase)))
                 .OrderBy(s => s.Spec.Annotations.Name, StringComparer.Ordinal).ToList();
             if (services.Count == 0 && filters.Count == 0)
             {
@@ -48,11 +36,17 @@ internal static class StackServicesCommand
                 return;
             }
 
+            if (globals.FitsLists && flags.Format(result) is null && !flags.IsQuiet(result))
+            {
+                await ServiceOverview.WriteAsync(globals, result, services, cancellationToken);
+                return;
+            }
+
             var statuses = await new AssessmentReader(globals.Connect(result), TimeProvider.System)
                 .CountAsync(services, cancellationToken);
             if (flags.Format(result) is not null || flags.IsQuiet(result))
             {
-                Fields.Write(globals.Output, flags.Format(result) ?? "table", flags.IsQuiet(result), services.Select(s => FieldsOf(s, statuses[s.Id])));
+                ServiceFields.Format.Write(globals.Output, flags.Format(result) ?? "table", flags.IsQuiet(result), services.Select(s => ServiceFields.Of(s, statuses[s.Id])));
                 return;
             }
 
@@ -66,27 +60,5 @@ internal static class StackServicesCommand
             table.WriteTo(globals.Output);
         });
         return command;
-    }
-
-    private static Dictionary<string, object?> FieldsOf(Service service, Status status) => new()
-    {
-        ["ID"] = DockerText.ShortId(service.Id),
-        ["Name"] = service.Spec.Annotations.Name,
-        ["Mode"] = Modes.GetValueOrDefault(service.Spec.ModeCase, "").Replace('-', ' '),
-        ["Replicas"] = Replicas(service.Spec, status),
-        ["Image"] = DockerText.WithoutDigest(service.Spec.Task.Container?.Image ?? ""),
-        ["Ports"] = DockerText.PublishedPorts(Ports.Of(service)),
-    };
-
-    private static string Replicas(ServiceSpec spec, Status status)
-    {
-        var (ready, maximum) = ($"{status.RunningTasks}/{status.DesiredTasks}", spec.Task.Placement?.MaxReplicas ?? 0);
-        return spec.ModeCase switch
-        {
-            Mode.ReplicatedJob => string.Create(CultureInfo.InvariantCulture, $"{ready} ({status.CompletedTasks}/{spec.ReplicatedJob.TotalCompletions} completed)"),
-            Mode.GlobalJob => string.Create(CultureInfo.InvariantCulture, $"{ready} ({status.CompletedTasks}/{status.DesiredTasks + status.CompletedTasks} completed)"),
-            Mode.Replicated when maximum > 0 => string.Create(CultureInfo.InvariantCulture, $"{ready} (max {maximum} per node)"),
-            _ => ready,
-        };
     }
 }

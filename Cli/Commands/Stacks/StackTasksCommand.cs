@@ -54,6 +54,11 @@ internal static class StackTasksCommand
     private static ListTasksRequest.Types.Filters? FilterOf(ILookup<string, string> given, IReadOnlyList<Service> services, IReadOnlyList<Node> nodes)
     {
         var own = services.Where(s => !given["service"].Any() || given["service"].Any(name => s.Id.StartsWith(name, StringComparison.Ordinal) || s.Spec.Annotations.Name == name)).ToList();
+        if (own.Count == 0)
+        {
+            own = [.. services.Where(service => given["service"].Contains(ShortNames.Of(service)))];
+        }
+
         var filter = new ListTasksRequest.Types.Filters
         {
             ServiceIds = { own.Select(s => s.Id) },

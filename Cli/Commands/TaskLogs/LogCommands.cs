@@ -8,6 +8,7 @@ using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Cli.Progress;
+using SwarmOrleans.Cli.Projects;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.TaskLogs;
@@ -45,13 +46,14 @@ internal sealed class LogCommands
     public static Command OfTasks(GlobalOptions globals) => new LogCommands(globals, "TASK")
         .Create("Show the logs of tasks", (_, targets, names, stop) => targets.AddTasksAsync(names, stop));
 
-    public static Command OfProject(GlobalOptions globals, Func<ParseResult, CancellationToken, Task<string>> readName)
+    public static Command OfProject(GlobalOptions globals, ProjectInput input)
     {
         var logs = new LogCommands(globals, "SERVICE", isOptional: true);
         var command = logs.Create(
             "Show the logs of the project's services",
             async (result, targets, names, stop) =>
-                await targets.AddProjectAsync(await readName(result, stop), names, stop));
+                await targets.AddProjectAsync(
+                    await input.ReadNameAsync(result, stop), new ServiceKeys(globals, input, result), names, stop));
         command.Add(logs._noPrefix);
         command.Add(new Option<bool>("--no-color")
         {
@@ -67,8 +69,9 @@ internal sealed class LogCommands
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = _globals.Client(result);
+            await RefuseLineCountAsync(result, cancellationToken);
             var request = await RequestOfAsync(result, cancellationToken);
-            var targets = new LogTargets(client, request);
+            var targets = new LogTargets(_globals.Connect(result), request);
             await select(result, targets, result.GetValue(_names)!, cancellationToken);
             request.Options.Follow &= targets.CanBeFollowed;
             using var call = _globals.LogsClient(result).SubscribeLogs(request, cancellationToken: cancellationToken);
@@ -94,6 +97,23 @@ internal sealed class LogCommands
             }
         });
         return command;
+    }
+
+    // Docker's -n is --tail. Here its number would be taken for the start of some ID.
+    private async Task RefuseLineCountAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        var words = result.Tokens.Select(token => token.Value).ToList();
+        var count = words.SkipWhile(word => word != "-n").ElementAtOrDefault(1);
+        if (count is null || (count != "all" && !int.TryParse(count, CultureInfo.InvariantCulture, out _)))
+        {
+            return;
+        }
+
+        var listed = await _globals.Client(result).ListServicesAsync(new(), cancellationToken: cancellationToken);
+        if (!listed.Services.Any(s => s.Spec.Annotations.Name == count || s.Spec.Task.Project?.Service == count))
+        {
+            throw new CommandException($"-n means --no-resolve; for the last lines, use --tail {count}");
+        }
     }
 
     private async Task<SubscribeLogsRequest> RequestOfAsync(ParseResult result, CancellationToken cancellationToken)

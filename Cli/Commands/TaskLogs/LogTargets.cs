@@ -1,5 +1,7 @@
+using Grpc.Core;
 using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Cli.Projects;
 using SwarmOrleans.Compose.Projects;
 using SwarmOrleans.Contracts;
 using ControlClient = SwarmOrleans.Contracts.Control.ControlClient;
@@ -7,15 +9,25 @@ using ControlClient = SwarmOrleans.Contracts.Control.ControlClient;
 namespace SwarmOrleans.Cli.Commands.TaskLogs;
 
 /// <summary>Selects the logs that names stand for. With a time range, those may be of what no longer exists.</summary>
-internal sealed class LogTargets(ControlClient client, SubscribeLogsRequest request)
+internal sealed class LogTargets(CallInvoker manager, SubscribeLogsRequest request)
 {
+    private readonly ControlClient _client = new(manager);
     private readonly List<(string Error, Func<LogContext, bool> Matches)> _unknown = [];
 
     public async Task AddServicesAsync(string[] names, CancellationToken cancellationToken)
     {
         foreach (var name in names)
         {
-            if (await FindAsync(Lookup.ServiceAsync(client, name, cancellationToken)) is { } service)
+            if (await TaskNames.FindAsync(_client, name, cancellationToken) is { } task)
+            {
+                request.Selector.TaskIds.Add(task.Id);
+                continue;
+            }
+
+            var service = request.Saved is null
+                ? await ShortNames.ServiceAsync(_client, name, cancellationToken)
+                : await ShortNames.InHistoryAsync(manager, name, cancellationToken);
+            if (service is not null)
             {
                 request.Selector.ServiceIds.Add(service.Id);
                 continue;
@@ -29,7 +41,7 @@ internal sealed class LogTargets(ControlClient client, SubscribeLogsRequest requ
     {
         foreach (var name in names)
         {
-            var task = await FindAsync(Lookup.TaskAsync(client, name, cancellationToken));
+            var task = await FindAsync(Lookup.TaskAsync(_client, name, cancellationToken));
             request.Selector.TaskIds.Add(task?.Id ?? name);
             if (task is null)
             {
@@ -38,11 +50,34 @@ internal sealed class LogTargets(ControlClient client, SubscribeLogsRequest requ
         }
     }
 
-    public async Task AddProjectAsync(string project, string[] keys, CancellationToken cancellationToken)
+    public async Task AddProjectAsync(
+        string project, ServiceKeys finder, string[] words, CancellationToken cancellationToken)
+    {
+        var keys = new List<string>();
+        foreach (var word in words)
+        {
+            var found = await finder.FindAsync(word, cancellationToken);
+            if (found.Replica is null)
+            {
+                keys.Add(found.Key);
+            }
+            else
+            {
+                await AddTasksAsync([word], cancellationToken);
+            }
+        }
+
+        if (keys.Count > 0 || words.Length == 0)
+        {
+            await AddKeysAsync(project, [.. keys], cancellationToken);
+        }
+    }
+
+    private async Task AddKeysAsync(string project, string[] keys, CancellationToken cancellationToken)
     {
         var services = request.Saved is null
-            ? await StackServices.NamedAsync(client, project, keys, cancellationToken)
-            : await StackServices.ListAsync(client, project, leaving: false, cancellationToken);
+            ? await StackServices.NamedAsync(_client, project, keys, cancellationToken)
+            : await StackServices.ListAsync(_client, project, leaving: false, cancellationToken);
         if (keys.Length == 0)
         {
             request.Selector.ServiceIds.AddRange(services.Select(service => service.Id));

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using Google.Protobuf.Collections;
+using Grpc.Core;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Flags;
 using SwarmOrleans.Cli.Objects;
@@ -10,11 +11,16 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Volumes;
 
-/// <summary>Adds local volumes to <c>volume ls</c>, <c>inspect</c> and <c>rm</c>. Without their options, these commands mean cluster volumes.</summary>
+/// <summary>Adds local volumes to <c>volume ls</c>, <c>inspect</c> and <c>rm</c>.</summary>
 internal static class LocalVolumeListing
 {
     public static Command ExtendList(GlobalOptions globals, Command command)
     {
+        var cluster = (AsynchronousCommandLineAction)command.Action!;
+        command.SetAction((result, cancellationToken) =>
+            globals.Terminal.HasOutput && !globals.IsJson(result) && !result.GetValue<bool>("--quiet")
+                ? WriteAllAsync(globals, result, cluster, cancellationToken)
+                : cluster.InvokeAsync(result, cancellationToken));
         var node = LocalVolumeClient.NodeOption("list the local volumes of this node");
         return Extend(command, [new Option<bool>("--local") { Description = "list the local volumes of all nodes" }, node], async (result, cancellationToken) =>
         {
@@ -31,11 +37,7 @@ internal static class LocalVolumeListing
             }
             else
             {
-                var table = new TextTable("Name", "Node", "State", "Size", "Claimed By", "Used By", "Note");
-                volumes.ForEach(v => table.Add(
-                    v.Name, globals.ShowsIds(result) ? v.NodeId : v.NodeName, StateOf(v), SizeOf(v),
-                    Short(v.Claims), Short(v.Users), v.Note));
-                table.WriteTo(globals.Output);
+                WriteTable(globals, result, volumes);
             }
         });
     }
@@ -51,11 +53,27 @@ internal static class LocalVolumeListing
                 return;
             }
 
-            new Summary().Add("Name", volume.Name).Add("Node", volume.NodeName).Add("State", StateOf(volume))
-                .Add("Note", volume.Note).Add("Size", SizeOf(volume))
-                .Add("Mountpoint", volume.Mountpoint).Add("Claimed by", string.Join(", ", volume.Claims)).Add("Used by", string.Join(", ", volume.Users))
-                .Add("Labels", string.Join(", ", volume.Labels.Select(l => $"{l.Key}={l.Value}").Order(StringComparer.Ordinal))).WriteTo(globals.Output);
+            WriteSummary(globals.Output, volume);
         });
+
+    /// <summary>Shows each node's local volume of this name. False if there is none.</summary>
+    public static async Task<bool> TryInspectAsync(
+        GlobalOptions globals, ParseResult result, string name, CancellationToken cancellationToken)
+    {
+        var request = new ListLocalVolumesRequest { Volume = name, Details = true };
+        var volumes = (await ListIfSupportedAsync(globals, result, request, cancellationToken))
+            .FindAll(volume => volume.Name == name);
+        if (globals.IsJson(result))
+        {
+            globals.WriteJson(volumes);
+        }
+        else
+        {
+            volumes.ForEach(volume => WriteSummary(globals.Output, volume));
+        }
+
+        return volumes.Count > 0;
+    }
 
     public static Command ExtendRemove(GlobalOptions globals, Command command) =>
         ExtendBatch(globals, command, "delete local volumes on this node; one that a service claims needs --force", async (result, name, nodeId, cancellationToken) =>
@@ -64,6 +82,56 @@ internal static class LocalVolumeListing
             await (await globals.LocalVolumesAsync(result, cancellationToken)).RemoveLocalVolumeAsync(request, cancellationToken: cancellationToken);
             globals.Output.WriteLine(name);
         });
+
+    // Without sizes, for which every node would have to answer.
+    private static async Task WriteAllAsync(
+        GlobalOptions globals, ParseResult result, AsynchronousCommandLineAction cluster, CancellationToken stop)
+    {
+        var local = await ListIfSupportedAsync(globals, result, new ListLocalVolumesRequest(), stop);
+        if (local.Count > 0)
+        {
+            WriteTable(globals, result, local);
+            if ((await globals.Client(result).ListVolumesAsync(new(), cancellationToken: stop)).Volumes.Count == 0)
+            {
+                return;
+            }
+
+            globals.Output.WriteLine();
+            globals.Output.WriteLine("Cluster volumes:");
+        }
+
+        await cluster.InvokeAsync(result, stop);
+    }
+
+    private static async Task<List<LocalVolume>> ListIfSupportedAsync(
+        GlobalOptions globals, ParseResult result, ListLocalVolumesRequest request, CancellationToken stop)
+    {
+        try
+        {
+            var client = new LocalVolumeControl.LocalVolumeControlClient(globals.Connect(result));
+            return [.. (await client.ListLocalVolumesAsync(request, cancellationToken: stop)).Volumes];
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition)
+        {
+            return [];
+        }
+    }
+
+    private static void WriteTable(GlobalOptions globals, ParseResult result, List<LocalVolume> volumes)
+    {
+        var table = new TextTable("Name", "Node", "State", "Size", "Claimed By", "Used By", "Note");
+        volumes.ForEach(v => table.Add(
+            v.Name, globals.ShowsIds(result) ? v.NodeId : v.NodeName, StateOf(v), SizeOf(v),
+            Short(v.Claims), Short(v.Users), v.Note));
+        table.WriteTo(globals.Output);
+    }
+
+    private static void WriteSummary(TextWriter output, LocalVolume volume) => new Summary()
+        .Add("Name", volume.Name).Add("Node", volume.NodeName).Add("State", StateOf(volume))
+        .Add("Note", volume.Note).Add("Size", SizeOf(volume)).Add("Mountpoint", volume.Mountpoint)
+        .Add("Claimed by", string.Join(", ", volume.Claims)).Add("Used by", string.Join(", ", volume.Users))
+        .Add("Labels", string.Join(", ", volume.Labels.Select(l => $"{l.Key}={l.Value}").Order(StringComparer.Ordinal)))
+        .WriteTo(output);
 
     private static string StateOf(LocalVolume volume) =>
         volume.Problem.Length > 0 ? "SUSPECT" : Text.Upper(volume.State);

@@ -18,7 +18,7 @@ internal static class VolumeCommands
 {
     public static Command List(GlobalOptions globals) => ListCommand.Create<Volume>(
         globals,
-        "cluster volumes, or local ones with --local",
+        "volumes; in a pipe only cluster volumes, or local ones with --local",
         new TextTable("ID", "Name", "Group", "Driver", "Availability", "State"),
         async (result, cancellationToken) =>
         {
@@ -125,9 +125,16 @@ internal static class VolumeCommands
 
     public static Command Inspect(GlobalOptions globals)
     {
-        return BatchCommand.Command(globals, "inspect", "Show details of cluster volumes, or of local ones with --node", "VOLUME", async (result, name, cancellationToken) =>
+        return BatchCommand.Command(globals, "inspect", "Show details of cluster volumes or local ones", "VOLUME", async (result, name, cancellationToken) =>
         {
-            var volume = await Lookup.VolumeAsync(globals.Client(result), name, cancellationToken);
+            var lookup = Lookup.VolumeAsync(globals.Client(result), name, cancellationToken);
+            if (await Lookup.OrNullAsync(lookup) is null
+                && await LocalVolumeListing.TryInspectAsync(globals, result, name, cancellationToken))
+            {
+                return;
+            }
+
+            var volume = await lookup;
             if (globals.IsJson(result))
             {
                 globals.WriteJson(volume);
@@ -156,7 +163,8 @@ internal static class VolumeCommands
         var command = BatchCommand.Command(globals, "remove", "Remove cluster volumes, or local ones with --node", "VOLUME", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
-            var volume = await Lookup.VolumeAsync(client, name, cancellationToken);
+            var volume = await Lookup.OrNullAsync(Lookup.VolumeAsync(client, name, cancellationToken))
+                ?? throw new CommandException($"volume {name} not found; a local volume needs --node");
             var request = new RemoveVolumeRequest { VolumeId = volume.Id, Force = result.GetValue(force) };
             await client.RemoveVolumeAsync(request, cancellationToken: cancellationToken);
             globals.Output.WriteLine(volume.Id);

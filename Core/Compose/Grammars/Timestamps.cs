@@ -14,6 +14,11 @@ internal static partial class Timestamps
             return new Timestamp { Seconds = (long)seconds, Nanos = (int)(seconds % 1 * 1_000_000_000) };
         }
 
+        if (TimeOfDay().IsMatch(text))
+        {
+            return Timestamp.FromDateTimeOffset(LastOccurrence(field, text, now, TimeZoneInfo.Local));
+        }
+
         if (!text.Contains('-', StringComparison.Ordinal))
         {
             var age = Durations.ParseWithDays(field, text).ToTimeSpan();
@@ -24,6 +29,31 @@ internal static partial class Timestamps
             ? Timestamp.FromDateTimeOffset(time)
             : throw new InvalidValueException(field, text, "must be a time such as 2030-01-01T12:00:00Z or a duration such as 10m");
     }
+
+    /// <summary>The end of a range. At 03:30, "from 03:00 until 04:00" ends today, not yesterday.</summary>
+    public static Timestamp ParseEnd(string field, string text, DateTimeOffset now, Timestamp? start)
+    {
+        var end = Parse(field, text, now);
+        return TimeOfDay().IsMatch(text) && end.CompareTo(start) < 0 ? Parse(field, text, now.AddDays(1)) : end;
+    }
+
+    /// <summary>When the clock last showed a time such as <c>03:00</c>, or in UTC <c>03:00Z</c>.</summary>
+    public static DateTimeOffset LastOccurrence(string field, string text, DateTimeOffset now, TimeZoneInfo local)
+    {
+        if (!TimeOnly.TryParse(text.TrimEnd('Z'), CultureInfo.InvariantCulture, out var time))
+        {
+            throw new InvalidValueException(field, text, "must be a time of day from 00:00 to 23:59:59");
+        }
+
+        var zone = text.EndsWith('Z') ? TimeZoneInfo.Utc : local;
+        var today = TimeZoneInfo.ConvertTime(now, zone).Date + time.ToTimeSpan();
+        return InZone(today) <= now ? InZone(today) : InZone(today.AddDays(-1));
+
+        DateTimeOffset InZone(DateTime clock) => new(clock, zone.GetUtcOffset(clock));
+    }
+
+    [GeneratedRegex(@"^[0-9]{1,2}(?::[0-9]{2}){1,2}Z?\z")]
+    private static partial Regex TimeOfDay();
 
     [GeneratedRegex(@"^(?:0|[0-9]{2,12})(?:\.[0-9]{1,9})?\z")]
     private static partial Regex SinceEpoch();

@@ -13,7 +13,6 @@ internal static class KeyLosses
         "volume_driver" => "anonymous volumes are on the node's disk",
         "cpuset" or "cpu_count" or "cpu_percent" or "cpu_period" or "cpu_quota" or "cpu_shares"
             or "cpu_rt_period" or "cpu_rt_runtime" => "that CPU limit or priority does not apply",
-        "mem_swappiness" or "memswap_limit" => "containers swap by the engine's defaults",
         "oom_kill_disable" => "the kernel may kill its processes when memory is short",
         "blkio_config" or "storage_opt" => "its use of the disk is not limited",
         "cgroup_parent" => "that cgroup's limits do not apply",

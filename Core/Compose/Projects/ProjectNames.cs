@@ -17,6 +17,11 @@ public static class ProjectNames
     /// <summary>The name of the service that the files call <paramref name="key"/>.</summary>
     public static string Service(string project, string key) => Fit(StackNames.Scoped(project, key));
 
+    /// <summary>The key that a word is, or whose service it names; else the word.</summary>
+    internal static string KeyOf(Project project, string word) => project.Services.All.Contains(word)
+        ? word
+        : project.Services.All.FirstOrDefault(key => Service(project.Name, key) == word, word);
+
     /// <summary>Like <see cref="Fit"/>, for a secret or config, whose name may have dots.</summary>
     public static string FitFile(string name)
     {

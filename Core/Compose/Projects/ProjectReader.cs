@@ -31,6 +31,21 @@ internal sealed class ProjectReader(ProjectSource source, IStackFiles files)
         return Normalize(written) is { Length: > 0 } name ? name : throw new InvalidValueException("project name", written, "has no letter or digit; set one with -p");
     }
 
+    /// <summary>The keys of all services. Included ones are missing if the files cannot be read.</summary>
+    public IEnumerable<string> ReadKeys()
+    {
+        var written = _documents.SelectMany(document => document["services"].Children()).Select(entry => entry.Key);
+        try
+        {
+            var hasIncludes = _documents.Exists(document => document["include"] is not null);
+            return hasIncludes ? Read(readsContent: false).Services.All : written;
+        }
+        catch (StackFileException)
+        {
+            return written;
+        }
+    }
+
     /// <summary>A reader of the same files, as if the command had named these services.</summary>
     public ProjectReader Naming(IReadOnlyList<string> services) =>
         new(source with { Services = services, Variables = Variables }, files);

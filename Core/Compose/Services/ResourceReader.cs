@@ -41,6 +41,14 @@ internal static class ResourceReader
             requirements.Reservations.MemoryBytes = requirements.Reservations.MemoryBytes > 0 ? requirements.Reservations.MemoryBytes : reserved;
         }
 
+        // Stack files have always ignored these keys, so applying them would restart unchanged services.
+        if (service.IsProject)
+        {
+            var limit = requirements.Limits?.MemoryBytes ?? 0;
+            requirements.SwapBytes = service.Parse("memswap_limit", (field, text) => SwapOf(field, text, limit));
+            requirements.MemorySwappiness = service.Parse("mem_swappiness", SwapValues.Swappiness);
+        }
+
         return requirements;
     }
 
@@ -50,6 +58,16 @@ internal static class ResourceReader
         var own = service.Parse("pids_limit", Quantities.Signed);
         return (long?)resources?.Map("limits")?.Whole("pids") ?? Math.Max(0, own);
     }
+
+    // Compose counts memory and swap together, and a spec only the swap.
+    private static long? SwapOf(string field, string text, long memory) => SwapValues.Size(field, text) switch
+    {
+        0 => null,
+        SwapValues.Unlimited => memory > 0 ? SwapValues.Unlimited : null,
+        var total when memory > 0 && total >= memory => total - memory,
+        _ => throw new InvalidValueException(
+            field, text, "is memory plus swap, so it needs a memory limit (mem_limit) that is not larger"),
+    };
 
     private static Resources Amounts(MapReader map) => new() { NanoCpus = map.Parse("cpus", Quantities.NanoCpus), MemoryBytes = map.Parse("memory", Sizes.Parse) };
 

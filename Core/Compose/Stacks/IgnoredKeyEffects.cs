@@ -12,6 +12,8 @@ internal static class IgnoredKeyEffects
         ["ipc"] = "containers keep their own IPC namespace",
         ["label_file"] = "its labels are not set",
         ["links"] = "link aliases do not resolve",
+        ["mem_swappiness"] = "containers have the node's swappiness",
+        ["memswap_limit"] = "containers have the engine's default swap limit",
         ["network_mode"] = "the service joins the stack's networks",
         ["networks.ipv4_address"] = "tasks get any free address",
         ["pid"] = "containers keep their own PID namespace",

@@ -71,6 +71,7 @@ internal static class TaskSpecValidator
     {
         ValidateResources(resources?.Limits, "limit");
         ValidateResources(resources?.Reservations, "reservation");
+        ValidateSwap(resources);
         if (resources?.Limits is { MemoryBytes: > 0 } limits && resources.Reservations?.MemoryBytes > limits.MemoryBytes)
         {
             throw UseCaseException.Invalid(
@@ -83,6 +84,25 @@ internal static class TaskSpecValidator
             {
                 throw UseCaseException.Invalid("reservation: generic resources must have a kind and a positive integer value or a name");
             }
+        }
+    }
+
+    private static void ValidateSwap(ResourceRequirements? resources)
+    {
+        var memory = resources?.Limits?.MemoryBytes ?? 0;
+        if (resources?.SwapBytes >= 0 && memory == 0)
+        {
+            throw UseCaseException.Invalid("memory swap: needs a memory limit");
+        }
+
+        if (resources?.SwapBytes is { } swap && (swap < -1 || swap > long.MaxValue - memory))
+        {
+            throw UseCaseException.Invalid($"memory swap: {swap} must be a size in bytes, or -1 for unlimited");
+        }
+
+        if (resources?.MemorySwappiness is < -1 or > 100)
+        {
+            throw UseCaseException.Invalid($"memory swappiness: {resources.MemorySwappiness} must be from 0 to 100");
         }
     }
 

@@ -133,6 +133,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
         var service = await lookup.ServiceAsync(context.Id(), context.RequestAborted);
         KeepRegistryAuth(context, service, spec);
         KeepSecurityOptions(context.Version(), service, spec);
+        KeepSwap(context.NamedVersion(), service, spec);
         var updated = await _shown.UpdateAsync(
             service,
             version,
@@ -164,6 +165,18 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
         {
             var kept = next.Task.Container.Privileges ??= new Privileges();
             (kept.Seccomp, kept.Apparmor, kept.NoNewPrivileges) = (old.Seccomp?.Clone(), old.Apparmor?.Clone(), old.NoNewPrivileges);
+        }
+    }
+
+    // The same holds for these below API 1.52. A swap limit goes with its memory limit.
+    private static void KeepSwap(ApiVersion version, Service stored, ServiceSpec next)
+    {
+        var old = stored.Spec.Task?.Resources;
+        if (version <= ApiVersion.Legacy && old is { SwapBytes: not null } or { MemorySwappiness: not null })
+        {
+            var kept = next.Task.Resources ??= new ResourceRequirements();
+            kept.SwapBytes ??= kept.Limits?.MemoryBytes > 0 || old.SwapBytes < 0 ? old.SwapBytes : null;
+            kept.MemorySwappiness ??= old.MemorySwappiness;
         }
     }
 

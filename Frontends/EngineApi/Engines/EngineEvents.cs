@@ -1,4 +1,4 @@
-using System.Text;
+using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using SwarmOrleans.EngineApi.Events;
 using SwarmOrleans.EngineApi.Http;
@@ -26,7 +26,7 @@ internal sealed class EngineEvents(LocalEngine engine, TimeProvider time)
             {
                 var ids = await engine.NetworkIdsAsync(cancellationToken);
                 var asked = range.Add("filters", filters.With("network", filters["network"].Select(ids.ToEngine)).ToJson());
-                using var request = new HttpRequestMessage(HttpMethod.Get, await engine.PathAsync(ApiVersion.Newest, $"/events{asked}", cancellationToken));
+                using var request = new HttpRequestMessage(HttpMethod.Get, await engine.PathAsync(ApiVersion.Legacy, $"/events{asked}", cancellationToken));
                 using var response = await engine.SendAsync(request, cancellationToken);
                 using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancellationToken));
                 while (response.IsSuccessStatusCode && await lines.ReadLineAsync(cancellationToken) is { } line)
@@ -39,10 +39,10 @@ internal sealed class EngineEvents(LocalEngine engine, TimeProvider time)
                         line = ids.ToSwarm(line);
                     }
 
-                    await output.WriteAsync(Encoding.UTF8.GetBytes(line + "\n"));
+                    await output.WriteEngineEventAsync(line);
                 }
             }
-            catch (Exception e) when (e is ApiException or IOException or HttpRequestException)
+            catch (Exception e) when (e is ApiException or IOException or HttpRequestException or JsonException)
             {
                 // The engine is down; swarm events continue.
             }

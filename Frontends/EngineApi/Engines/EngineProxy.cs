@@ -27,10 +27,16 @@ internal sealed class EngineProxy(LocalEngine engine)
         }
 
         context.Features.Get<IHttpMinRequestBodyDataRateFeature>()!.MinDataRate = null;
-        var version = await engine.VersionAsync(context.Version(), context.RequestAborted);
-        if (version < context.Version())
+        var version = await engine.VersionAsync(context.NamedVersion(), context.RequestAborted);
+        if (version < context.NamedVersion())
         {
             await UnsupportedFields.RefuseAsync(context, version);
+        }
+
+        var isOlderForm = version <= ApiVersion.Legacy && context.NamedVersion() > ApiVersion.Legacy;
+        if (isOlderForm && context.Request.Path == "/system/df")
+        {
+            translate = json => DiskUsageSummaries.AddTo(json, context.Request.Query.IsTrue("verbose"));
         }
 
         using var request = Copy(context, $"/v{version}{context.Request.Path}{context.Request.QueryString}");

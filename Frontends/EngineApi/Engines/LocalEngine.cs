@@ -51,7 +51,7 @@ internal sealed class LocalEngine(string socket) : IDisposable
     {
         try
         {
-            using var request = new HttpRequestMessage(HttpMethod.Get, await PathAsync(ApiVersion.Newest, pathAndQuery, cancellationToken));
+            using var request = new HttpRequestMessage(HttpMethod.Get, await PathAsync(ApiVersion.Legacy, pathAndQuery, cancellationToken));
             using var response = await SendAsync(request, cancellationToken);
             return response.IsSuccessStatusCode
                 ? await JsonDocument.ParseAsync(await response.Content.ReadAsStreamAsync(cancellationToken), cancellationToken: cancellationToken)
@@ -67,7 +67,7 @@ internal sealed class LocalEngine(string socket) : IDisposable
     /// <exception cref="ApiException">The engine is unavailable or returns an error.</exception>
     public async Task<JsonNode?> RequestAsync(HttpMethod method, string pathAndQuery, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(method, await PathAsync(ApiVersion.Newest, pathAndQuery, cancellationToken));
+        using var request = new HttpRequestMessage(method, await PathAsync(ApiVersion.Legacy, pathAndQuery, cancellationToken));
         using var response = await SendAsync(request, cancellationToken);
         var json = JsonNode.Parse(await response.Content.ReadAsByteArrayAsync(cancellationToken));
         return response.IsSuccessStatusCode ? json : throw new ApiException((int)response.StatusCode, $"{json?["message"]}");

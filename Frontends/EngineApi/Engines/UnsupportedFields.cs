@@ -20,6 +20,9 @@ internal static class UnsupportedFields
     /// <exception cref="ApiException">It does; the message names what, and the engine's version.</exception>
     public static async Task RefuseAsync(HttpContext context, ApiVersion version)
     {
+        var isForImages = context.Request.Path.StartsWithSegments("/images", StringComparison.Ordinal);
+        var hasPlatforms = isForImages && context.Request.Query["platform"].Count > 1;
+        Require(!hasPlatforms || version > ApiVersion.Legacy, "several platforms", 52);
         if (context.Request.Path != "/containers/create" || context.Request.ContentLength is null or > Longest)
         {
             return;

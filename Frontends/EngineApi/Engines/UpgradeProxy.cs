@@ -79,7 +79,7 @@ internal sealed class UpgradeProxy(LocalEngine engine)
         var path = head.IndexOf('/', StringComparison.Ordinal);
         var end = head.IndexOf('/', path + 1);
         var hasVersion = ApiVersion.TryParse(head.AsSpan(path + 2, Math.Max(0, end - path - 2)), out var wanted) && head[path + 1] == 'v';
-        return $"{head[..path]}/v{await engine.VersionAsync(hasVersion ? wanted : ApiVersion.Newest, CancellationToken.None)}{head[(hasVersion ? end : path)..]}";
+        return $"{head[..path]}/v{await engine.VersionAsync(hasVersion ? wanted : ApiVersion.Legacy, CancellationToken.None)}{head[(hasVersion ? end : path)..]}";
     }
 
     private static byte[] Refusal(ApiException refusal)

@@ -14,6 +14,10 @@ internal static partial class ApiPipeline
     public static ApiVersion Version(this HttpContext context) =>
         context.Items.TryGetValue(VersionKey, out var version) ? (ApiVersion)version! : ApiVersion.Newest;
 
+    /// <summary>As <see cref="Version"/>, but a path without one keeps what newer versions drop.</summary>
+    public static ApiVersion NamedVersion(this HttpContext context) =>
+        context.Items.ContainsKey(VersionKey) ? context.Version() : ApiVersion.Legacy;
+
     public static async Task RunAsync(HttpContext context, RequestDelegate next, string product, ILogger logger)
     {
         var headers = context.Response.Headers;

@@ -6,7 +6,10 @@ namespace SwarmOrleans.EngineApi.Http;
 internal readonly record struct ApiVersion(int Major, int Minor) : IComparable<ApiVersion>
 {
     /// <summary>The highest version whose mappings are all served; paths without a version mean it.</summary>
-    public static readonly ApiVersion Newest = new(1, 51);
+    public static readonly ApiVersion Newest = new(1, 55);
+
+    /// <summary>The last version before engines dropped fields. It is the default for requests to them.</summary>
+    public static readonly ApiVersion Legacy = new(1, 51);
 
     /// <summary>Clients that ask for less are told to upgrade.</summary>
     public static readonly ApiVersion Oldest = new(1, 24);

@@ -37,12 +37,19 @@ internal sealed class NetworkEndpoints(SwarmClients swarm, Lookup lookup, ILocal
         }
 
         var containers = await LocalContainersAsync(context, network);
+        var details = await new NetworkDetails(swarm, network).ReadAsync(context);
         await context.WriteAsync(json =>
         {
             json.WriteStartObject();
             NetworkMappings.Network.WriteFields(json, network, context.Version());
             json.WritePropertyName("Containers");
             containers.WriteTo(json);
+            foreach (var (name, value) in details)
+            {
+                json.WritePropertyName(name);
+                value.WriteTo(json);
+            }
+
             json.WriteEndObject();
         });
     }

@@ -1,5 +1,6 @@
 using System.Text;
 using SwarmOrleans.Cli.CommandTree;
+using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Images;
 using SwarmOrleans.Control.Routes;
@@ -33,6 +34,8 @@ public abstract class CommandLineTest : IAsyncDisposable
     private protected RegistryConnector? Registries { get; set; }
 
     private protected RegistryCopier? Copier { get; set; }
+
+    private protected TerminalInfo Terminal { get; set; } = TerminalInfo.None;
 
     /// <summary>False for an older manager.</summary>
     private protected bool ServesAssessments { get; set; } = true;
@@ -81,7 +84,7 @@ public abstract class CommandLineTest : IAsyncDisposable
         var ingress = new IngressService(World.Store, new IngressSettings(World.Store, World.Time), Proxies!);
         object[] newer = ServesAssessments ? [new AssessmentService(World.Explanations)] : [];
         var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker([service, explainer, stacks, releases, ingress, Logs, Directories, .. newer, .. OtherServices]) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
-        var actual = await command.RunAsync(arguments);
+        var actual = await command.In(Terminal).RunAsync(arguments);
         Assert.True(actual == exitCode, $"exit code {actual}: {error}");
         LastError = error.ToString();
         LastOutput = output.ToString();

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Tests.Unit.Control;
@@ -41,8 +42,11 @@ public sealed class TerminalEscapeTests : CommandLineTest
     public void Progress_EscapesTaskErrors()
     {
         using var output = new StringWriter();
-        new StackScreen(output, 200, 10).Show(new Dictionary<string, string> { ["web"] = Text });
-        Assert.DoesNotContain(output.ToString().TrimEnd(), char.IsControl);
+        var screen = new LiveScreen(output, TimeProvider.System);
+        screen.TurnOn(new TerminalInfo(true, true, 200));
+        screen.Set(Text, Text);
+        screen.Finish();
+        Assert.DoesNotContain(Assert.Single(TestScreen.Of(output)), char.IsControl);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class KnownClientTests : DockerApiTest
         var network = (await PostAsync("/v1.44/networks/create", """{"Name":"web","Driver":"overlay"}""", HttpStatusCode.Created))!["Id"]!.GetValue<string>();
         await RunAsync("shop", ""","Labels":{"traefik.enable":"true"},"EndpointSpec":{"Mode":"vip"}""");
 
-        Assert.Equal("1.51", Text((await GetAsync("/version"))!, "ApiVersion"));
+        Assert.Equal("1.55", Text((await GetAsync("/version"))!, "ApiVersion"));
         var service = Assert.Single((await GetAsync("/v1.44/services"))!.AsArray())!;
         Assert.Equal(("vip", "true"), (Text(service, "Spec", "EndpointSpec", "Mode"), Text(service, "Spec", "Labels", "traefik.enable")));
         Assert.Contains(network, (await GetAsync($"/v1.44/networks?filters={Filter("""{"scope":{"swarm":true}}""")}"))!.AsArray().Select(n => Text(n!, "Id")));

@@ -71,6 +71,35 @@ public sealed class LocalEngineTests : DockerApiTest
             HttpStatusCode.ServiceUnavailable, $"--docker-socket: {_socket} leads to a swarmd, not to a Docker engine", HttpMethod.Get, "/containers/json");
     }
 
+    [Theory]
+    [InlineData("", "/v1.51", true)]
+    [InlineData("/v1.51", "/v1.51", true)]
+    [InlineData("/v1.55", "/v1.55", false)]
+    public async Task OnlyAClientThatNamesANewVersion_LosesOldFields(string asked, string passed, bool hasStatus)
+    {
+        await using var engine = await StartAsync("1.55");
+
+        await GetAsync($"{asked}/containers/json");
+
+        Assert.Contains($"GET {passed}/containers/json", _asked);
+        Assert.Equal(hasStatus, (await GetAsync($"{asked}/events?since=1&until=2"))!["status"] is not null);
+    }
+
+    [Fact]
+    public async Task NewClient_GetsItsFormsFromAnOlderEngine()
+    {
+        await using var engine = await StartAsync("1.41");
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/v1.52/events?since=1&until=2");
+        request.Headers.Add("Accept", "application/jsonl;q=0.5, application/json-seq");
+        using var events = await SendAsync(request);
+
+        Assert.Equal("\u001e{\"Action\":\"start\"}\n", await events.Content.ReadAsStringAsync(Stop));
+        Assert.Equal(
+            """{"TotalCount":1,"ActiveCount":0,"TotalSize":9,"Reclaimable":5,"Items":null}""",
+            (await GetAsync("/v1.55/system/df"))!["ImageUsage"]!.ToJsonString());
+        await AnswerAsync(HttpStatusCode.BadRequest, HttpMethod.Get, "/v1.55/images/get?platform=a&platform=b");
+    }
+
     // As much of an engine as the test asks for.
     private async Task<WebApplication> StartAsync(string version, string product = "Docker Engine - Community")
     {
@@ -87,6 +116,8 @@ public sealed class LocalEngineTests : DockerApiTest
                 "version" => $$"""{"Platform":{"Name":"{{product}}"},"ApiVersion":"{{version}}"}""",
                 "networks" => """[{"Name":"bridge","Scope":"local"},{"Name":"other","Scope":"swarm"}]""",
                 "bridge" => """{"Name":"bridge","Scope":"local"}""",
+                "events" => """{"status":"start","id":"c1","from":"a","Action":"start"}""",
+                "df" => """{"LayersSize":9,"Images":[{"Containers":0,"Size":7,"SharedSize":2}],"Volumes":null}""",
                 "create" => """{"Id":"new"}""",
                 _ => """[{"Id":"c1"}]""",
             }));

@@ -15,14 +15,14 @@ public sealed class ProtocolTests : DockerApiTest
         using var head = await SendAsync(HttpMethod.Head, path);
 
         Assert.Equal("OK", await got.Content.ReadAsStringAsync(Stop));
-        Assert.Equal("1.51", Assert.Single(head.Headers.GetValues("Api-Version")));
+        Assert.Equal("1.55", Assert.Single(head.Headers.GetValues("Api-Version")));
         Assert.Equal("active/manager", Assert.Single(head.Headers.GetValues("Swarm")));
         Assert.Equal(0, head.Content.Headers.ContentLength);
     }
 
     [Fact]
     public async Task Version_ThatIsTooNew_IsRefused() => await RefusedAsync(
-        HttpStatusCode.BadRequest, "client version 1.99 is too new. Maximum supported API version is 1.51", HttpMethod.Get, "/v1.99/nodes");
+        HttpStatusCode.BadRequest, "client version 1.99 is too new. Maximum supported API version is 1.55", HttpMethod.Get, "/v1.99/nodes");
 
     [Fact]
     public async Task Version_ThatIsTooOld_IsRefused_AsItsClientsReadErrors()

@@ -33,7 +33,7 @@ internal static class ComposeBuildCommand
         Array.ForEach(passedOn, command.Add);
         command.SetAction(async (result, cancellationToken) =>
         {
-            var named = result.GetValue(services)!;
+            var named = await input.LocalKeysAsync(result, services, cancellationToken);
             var project = (await input.OpenAnywhereAsync(result, named, cancellationToken)).Read(readsContent: false);
             StackReport.Warn(globals, project.Stack.Notes.Concat(project.Unsupported));
             IEnumerable<string> keys = named.Length == 0 || result.GetValue(withDependencies)

@@ -106,7 +106,8 @@ internal sealed class LocalBuilds(GlobalOptions globals, IReadOnlyList<Node> nod
         var commit = await GitCommit.FindAsync(build.Context, cancellationToken);
         var before = await ReadInputsAsync(build, cancellationToken);
         var complete = BuildPlatform.WithDefault(build, PlatformOf(build)).With(flags ?? []);
-        var id = await _builder!.BuildAsync(complete, _isConcurrent, cancellationToken);
+        var output = new BuildOutput(globals, build.Service, _isConcurrent);
+        var id = await _builder!.BuildAsync(complete, output, cancellationToken);
 
         // Of a file that has changed meanwhile, the builder may have read either version.
         var reader = new InputReader();

@@ -250,7 +250,11 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         engine.DialAhead();
         if (local is null)
         {
-            await globals.Error.WriteLineAsync($"Building {build.Service}");
+            if (!globals.Live.IsOn)
+            {
+                await globals.Error.WriteLineAsync($"Building {build.Service}");
+            }
+
             local = await builds.BuildAsync(build, flags: null, cancellationToken);
         }
 

@@ -61,7 +61,7 @@ internal sealed class Machine(string url, IRootShell shell, MachineRun run)
         }
 
         await using var file = File.OpenRead(package.File.Path);
-        Say($"copying {Path.GetFileName(file.Name)} ({Text.Size(file.Length)})");
+        ShowProgress($"copying {Path.GetFileName(file.Name)} ({Text.Size(file.Length)})");
         await RunAsync(["receive", package.File.Digest, $"{file.Length}"], input: file);
     }
 
@@ -88,6 +88,19 @@ internal sealed class Machine(string url, IRootShell shell, MachineRun run)
     public async Task<CommandException> FailureAsync(string cause) =>
         Failure([$"{cause}. The end of journalctl -u swarmd:", .. await AskAsync("service_log")]);
 
+    // On a terminal, the row lasts until the step ends, so that it never covers a prompt of ssh.
+    private void ShowProgress(string progress)
+    {
+        if (run.Live.IsOn && !progress.StartsWith("Warning", StringComparison.OrdinalIgnoreCase))
+        {
+            run.Live.Set(Name, progress, RowState.Detail);
+        }
+        else
+        {
+            Say(progress);
+        }
+    }
+
     private CommandException Failure(IEnumerable<string> lines) => new($"{Name}: {string.Join("\n  ", lines)}");
 
     private async Task<List<string>> RunAsync(
@@ -107,6 +120,10 @@ internal sealed class Machine(string url, IRootShell shell, MachineRun run)
             lines.Add(e.Message);
             HasLostConnection = true;
         }
+        finally
+        {
+            run.Live.Remove(Name);
+        }
 
         throw Failure(lines.DefaultIfEmpty("a step has timed out or was killed"));
 
@@ -115,7 +132,7 @@ internal sealed class Machine(string url, IRootShell shell, MachineRun run)
             var isTaken = takeLine is not null && await takeLine(line);
             if (line.StartsWith("> ", StringComparison.Ordinal))
             {
-                Say(line[2..]);
+                ShowProgress(line[2..]);
             }
             else if (!isTaken && lines.Count < MaxLines)
             {

@@ -3,6 +3,7 @@ using Grpc.Core;
 using SwarmOrleans.Cli.Commands.Access;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.CommandLine;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
@@ -30,11 +31,16 @@ internal static class MachineCommands
         {
             name, hosts, package, encrypts,
         };
+        var pools = new AddressPoolFlags();
+        pools.AddTo(command);
         return WithAction(command, globals, (result, run) =>
         {
             var context = result.GetValue(name)!;
             var creation = new ClusterCreation(
-                run, context, result.GetValue(encrypts), () => ContextCommands.MakeCurrent(globals, result, context));
+                run, context, result.GetValue(encrypts), () => ContextCommands.MakeCurrent(globals, result, context))
+            {
+                Pools = ReadPools(pools, result),
+            };
             return creation.RunAsync([.. result.GetValue(hosts)!.Select(SshUrl.Of)], result.GetValue(package)!);
         });
     }
@@ -112,6 +118,18 @@ internal static class MachineCommands
         HelpName = "PATH",
     };
 
+    private static AddressPools? ReadPools(AddressPoolFlags flags, ParseResult result)
+    {
+        try
+        {
+            return flags.Read(result);
+        }
+        catch (FormatException e)
+        {
+            throw new CommandException(e.Message);
+        }
+    }
+
     private static Option<string> RequiredPackage() =>
         new("--package") { Description = PackageHelp, HelpName = "PATH", Required = true };
 
@@ -130,6 +148,7 @@ internal static class MachineCommands
             using var run = new MachineRun(globals.Output, ContextStore.OfUser(), cancellationToken)
             {
                 IsDryRun = result.GetValue(dryRun),
+                Live = globals.Live,
             };
             try
             {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
 using SwarmOrleans.Cli.Contexts;
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
@@ -14,6 +15,8 @@ internal sealed class MachineRun(TextWriter output, ContextStore contexts, Cance
     private string _progress = "";
 
     public string Id { get; } = Guid.NewGuid().ToString();
+
+    public LiveScreen Live { get; init; } = new(TextWriter.Null, TimeProvider.System);
 
     public TextWriter Output { get; } = TextWriter.Synchronized(output);
 

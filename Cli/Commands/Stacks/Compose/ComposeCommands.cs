@@ -15,9 +15,8 @@ namespace SwarmOrleans.Cli.Commands.Stacks;
 /// <summary><c>swarmctl compose</c>. A deployed project is an ordinary stack.</summary>
 internal static class ComposeCommands
 {
-    public static Command Create(GlobalOptions globals)
+    public static Command Create(GlobalOptions globals, ProjectInput input)
     {
-        var input = new ProjectInput(globals);
         var lifecycle = new ComposeLifecycleCommands(globals, input);
         var command = new Command("compose", "Run Compose projects on the cluster")
         {
@@ -33,7 +32,7 @@ internal static class ComposeCommands
             new ComposeTasksCommand(globals, input).Create(),
             new ComposePortCommand(globals, input).Create(),
             ComposeListCommand.Create(globals),
-            LogCommands.OfProject(globals, input.ReadNameAsync),
+            LogCommands.OfProject(globals, input),
             Config(globals, input),
             new ComposeEnvCommands(globals, input).Create(),
             new ExecCommand(globals, isRun: false, input),
@@ -82,9 +81,10 @@ internal static class ComposeCommands
         var command = new Command("config", "Validate the project and print it as one file, with variables, includes and paths resolved") { services, quiet, names, format, local };
         command.SetAction(async (result, cancellationToken) =>
         {
+            var named = await input.LocalKeysAsync(result, services, cancellationToken);
             var reader = result.GetValue(local)
-                ? await input.OpenLocalAsync(result, result.GetValue(services)!, cancellationToken)
-                : await input.OpenAnywhereAsync(result, result.GetValue(services)!, cancellationToken);
+                ? await input.OpenLocalAsync(result, named, cancellationToken)
+                : await input.OpenAnywhereAsync(result, named, cancellationToken);
             var project = reader.Read(readsContent: false);
             StackReport.Warn(globals, project.Stack.Notes.Concat(project.Unsupported));
             await (globals.Terminal.HasOutput ? globals.Output : globals.Output.Raw).WriteAsync(result.GetValue(quiet) ? ""

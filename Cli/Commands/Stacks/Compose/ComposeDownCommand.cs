@@ -54,7 +54,7 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
 
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
-        var named = result.GetValue(_services)!;
+        var named = await input.KeysAsync(result, _services, cancellationToken);
         var timeout = _timeout.Read(result);
         if (named.Length > 0 && result.GetValue(_orphans))
         {

@@ -70,7 +70,7 @@ internal sealed class ComposePullCommand(GlobalOptions globals, ProjectInput inp
 
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
-        var named = result.GetValue(_services)!;
+        var named = await input.KeysAsync(result, _services, cancellationToken);
         var project = (await input.OpenAsync(result, named, cancellationToken)).Read(readsContent: false);
         IEnumerable<string> keys = named.Length == 0 || result.GetValue(_includeDeps)
             ? project.Services.Selected

@@ -51,7 +51,7 @@ internal sealed class ComposeRemoveCommand(GlobalOptions globals, ProjectInput i
 
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
-        var named = result.GetValue(_services)!;
+        var named = await input.KeysAsync(result, _services, cancellationToken);
         var project = await DeployedProject.ReadAsync(globals, input, result, named, cancellationToken);
         if (result.GetValue(_stop))
         {

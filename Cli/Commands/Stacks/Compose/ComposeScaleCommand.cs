@@ -72,7 +72,8 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
         var wanted = new Dictionary<string, ulong>(StringComparer.Ordinal);
         foreach (var (key, value) in KeyValues.Parse(_targets.Name, result.GetValue(_targets)!))
         {
-            wanted[key] = Quantities.Whole(key, value);
+            var keys = await new ServiceKeys(globals, input, result).ReadAsync([key], cancellationToken);
+            wanted[keys[0]] = Quantities.Whole(key, value);
         }
 
         var project = await DeployedProject.ReadAsync(globals, input, result, [], cancellationToken);
@@ -218,7 +219,7 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
 
         var start = new OrderedStart(globals, result, commander, services)
         {
-            Display = StackDisplays.Of(globals, isQuiet: false),
+            Display = StackDisplays.Of(globals, isQuiet: false, showsIdle: true),
             Unchanged = [.. before.Services.Select(state => state.Service.Id)],
             Migrations = migrations,
             IsStored = isStored,

@@ -78,7 +78,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
 
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
-        var named = result.GetValue(_services)!;
+        var named = await input.KeysAsync(result, _services, cancellationToken);
         var goal = _wait.Goal(result);
         var images = _images.Read(globals, result);
         Validate(result, named, images);
@@ -94,7 +94,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         var deployed = await StackState.ReadAsync(globals.Connect(result), project.Name, cancellationToken);
         var steps = new ProjectDeployment(globals, result, project, deployed);
         var selected = steps.NamesOf(keys);
-        var mounts = MountsOf(result, project, deployed, selected);
+        var mounts = MountsOf(result, project, deployed, selected, named);
         var revivals = new Revivals(steps.Migrations, startsEndedTasks: goal is not null && lifecycleError is null)
         {
             KeepsExited = result.GetValue(_keepExited),
@@ -158,7 +158,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         async Task CompleteAsync()
         {
             var completion = await ReportAsync();
-            wait.Announce();
+            wait.Announce(isFollowed: goal is not null && attached is null);
             await _note.WarnIfLostAsync(globals, result, response, cancellationToken);
             if (attached is not null)
             {
@@ -178,7 +178,11 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
     }
 
     private ProjectMounts MountsOf(
-        ParseResult result, Project project, IReadOnlyList<ServiceState> deployed, List<string> selected) =>
+        ParseResult result,
+        Project project,
+        IReadOnlyList<ServiceState> deployed,
+        List<string> selected,
+        string[] named) =>
         new(globals, result, project, deployed)
         {
             Ships = result.GetValue(_ship),
@@ -186,7 +190,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             Seeds = new ProjectSeeds(globals, result, selected)
             {
                 Requested = _reseed.Read(result, project.Directory),
-                Named = result.GetValue(_services)!,
+                Named = named,
             },
         };
 

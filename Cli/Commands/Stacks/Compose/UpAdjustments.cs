@@ -20,9 +20,10 @@ internal static class UpAdjustments
             throw new InvalidValueException("--scale", value, "must be SERVICE=NUMBER");
         }
 
-        var name = ProjectNames.Service(project.Name, parts[0]);
+        var key = ProjectNames.KeyOf(project, parts[0]);
+        var name = ProjectNames.Service(project.Name, key);
         var spec = project.Stack.Services.FirstOrDefault(service => service.Annotations.Name == name);
-        if (spec is null || !project.Services.Selected.Contains(parts[0]))
+        if (spec is null || !project.Services.Selected.Contains(key))
         {
             throw new InvalidValueException("--scale", value, "must name a service that this command deploys");
         }

@@ -16,6 +16,7 @@ internal sealed class EncryptionFilter(bool isIngress)
     public override bool Passes(NodeLoad node) => node.Node?.UsesSwarmdOverlay() != true || (!isIngress && node.Node.CanEncrypt());
 
     public override string Describe(NodeLoad node) => isIngress
-        ? "swarmd does not support an encrypted ingress network; only Docker engines that joined directly do"
+        ? "swarmd does not support an encrypted ingress network; only Docker engines that joined directly do. "
+            + "Use a plain one, and \"swarmctl cluster update default --encrypt-traffic\""
         : "WireGuard is unavailable: install wireguard-tools, and the kernel module or wireguard-go";
 }

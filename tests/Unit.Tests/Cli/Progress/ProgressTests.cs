@@ -1,4 +1,5 @@
 using Google.Protobuf.WellKnownTypes;
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
@@ -132,13 +133,19 @@ public sealed class ProgressTests : IDisposable
     [Fact]
     public void Terminal_IsWrittenOver_WithinItsWidth()
     {
-        var display = new TerminalDisplay(_shown, width: 24);
+        var time = new Microsoft.Extensions.Time.Testing.FakeTimeProvider();
+        var screen = new LiveScreen(_shown, time);
+        screen.TurnOn(new TerminalInfo(true, true, 50));
+        var display = new TerminalDisplay(screen, "web");
         Put(1, TaskState.Preparing, error: "no such image: nowhere/none");
         display.Show(new(TestAssessments.Of(_service, _tasks)), "");
+        time.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(
+            ["! web   2s  0 of 2 tasks running; no such image:", "            nowhere/none"], TestScreen.Of(_shown));
         Put(1, TaskState.Running);
         display.Show(new(TestAssessments.Of(_service, _tasks)), "a note");
         display.End("done");
-        Assert.Equal("0 of 2 tasks running\n1: preparing  no such i\n\e[2A\e[J1 of 2 tasks running\n1: running\na note\ndone\n", _shown.ToString());
+        Assert.Equal(["✔ web   2s  1 of 2 tasks running; done"], TestScreen.Of(_shown));
     }
 
     private SwarmTask Of(ulong slot, TaskState state, string error = "", TaskState desired = TaskState.Running) =>

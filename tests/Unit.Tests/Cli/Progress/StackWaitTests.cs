@@ -112,15 +112,6 @@ public sealed class StackWaitTests : IDisposable
         Assert.Equal(Outcome.None, watch.Observe(state, []).Outcome);
     }
 
-    [Fact]
-    public void Screen_ShowsWhatFits()
-    {
-        var screen = new StackScreen(_shown, width: 12, height: 4);
-        screen.Show(new SortedDictionary<string, string> { ["a"] = "0 of 1 tasks running", ["b"] = "x", ["c"] = "y" });
-        screen.Show(new SortedDictionary<string, string> { ["a"] = "done" });
-        Assert.Equal("a  0 of 1 t\nand 2 more \n\e[2A\e[Ja  done\n", _shown.ToString());
-    }
-
     private static (Service, List<SwarmTask>) New(string name) => (
         new Service { Id = name, Spec = new ServiceSpec { Annotations = new Annotations { Name = name }, Task = new TaskSpec(), Replicated = new ReplicatedService { Replicas = 1 } } }, []);
 

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.CommandLine;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
@@ -8,9 +9,15 @@ namespace SwarmOrleans.Cli.Commands.Nodes;
 /// <summary><c>swarmctl cluster create</c>.</summary>
 internal sealed class ClusterCreation(MachineRun run, string name, bool? encryptsTraffic, Action useContext)
 {
+    // The service unit reads this record.
+    private const string OptionsRecord = "creation-options";
+
     private readonly Inventory _inventory = new(run.Contexts, name);
     private List<Machine> _machines = [];
     private List<Package> _packages = [];
+
+    /// <summary>Null for the default.</summary>
+    public AddressPools? Pools { get; init; }
 
     private Machine? Founder => _machines.Find(machine => CreationRecord.IsFounder(machine.Facts, name));
 
@@ -80,6 +87,11 @@ internal sealed class ClusterCreation(MachineRun run, string name, bool? encrypt
         }
 
         obstacles.AddRange(MachineChecks.Setup(_machines, _packages, clusterId));
+        if (Pools is not null && _packages.Find(package => package.Build.IsOlderThan(new("0.5.0-0"))) is { } old)
+        {
+            obstacles.Add($"--default-addr-pool: needs a package of version 0.5.0 or later, not {old.Build}");
+        }
+
         foreach (var machine in _machines.Where(machine => machine != founder && machine.Facts.Identity is null))
         {
             if (founder?.Facts.Creation is { IsFinished: true })
@@ -113,6 +125,8 @@ internal sealed class ClusterCreation(MachineRun run, string name, bool? encrypt
         var record = new CreationRecord(name, (await swarm.ClusterAsync()).Id, wasFinished);
         await first.ChangeAsync("record", "creation", $"{record}");
 
+        await first.ChangeAsync("forget", OptionsRecord);
+        RequirePools(await swarm.ClusterAsync(), first);
         var enrollment = new Enrollment(run, swarm, _inventory);
         await enrollment.WaitUntilReadyAsync(first);
         if (!wasFinished || encryptsTraffic is not null)
@@ -143,6 +157,7 @@ internal sealed class ClusterCreation(MachineRun run, string name, bool? encrypt
         {
             first.Say("creating the swarm");
             await first.ChangeAsync("record", "creation", $"{new CreationRecord(name)}");
+            await first.ChangeAsync("record", OptionsRecord, $"SWARMD_CREATION_OPTIONS=\"{Pools}\"");
         }
 
         // Quorum may need the managers that have joined already.
@@ -157,6 +172,16 @@ internal sealed class ClusterCreation(MachineRun run, string name, bool? encrypt
 
         await first.InspectAsync();
         return swarm;
+    }
+
+    private void RequirePools(Cluster cluster, Machine first)
+    {
+        var actual = new AddressPools(cluster.DefaultAddressPool, cluster.SubnetSize);
+        if (Pools is not null && $"{Pools}" != $"{actual}")
+        {
+            throw new CommandException(
+                $"the swarm on {first.Name} was created with {actual}, which cannot change; leave out the flags");
+        }
     }
 
     private async Task SetEncryptionAsync(SwarmAccess swarm, bool enabled)

@@ -104,6 +104,7 @@ join_swarm() { # TOKEN ADDRESS...
   shift
   systemctl stop swarmd
   forget creation
+  forget creation-options
   forget upgrade
   forget reboot
   forget retired

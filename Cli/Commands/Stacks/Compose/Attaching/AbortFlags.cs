@@ -53,7 +53,7 @@ internal sealed class AbortFlags
             throw new CommandException($"{other} cannot be combined with {Abort} or {Source}");
         }
 
-        var source = result.GetValue(_source);
+        var source = result.GetValue(_source) is { } word ? ProjectNames.KeyOf(project, word) : null;
         if (source is not null && !keys.Contains(source))
         {
             throw new InvalidValueException(Source, source, "must name a service that this command deploys");

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
 using SwarmOrleans.Cli.Contexts;
+using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Cli.Projects;
@@ -28,7 +29,7 @@ internal sealed class AttachedLogs(
     public string NameOf(SwarmTask task)
     {
         var spec = new ServiceSpec { Annotations = task.ServiceAnnotations, Task = task.Spec };
-        return $"{DeployedProject.KeyOf(project, spec)}-{(task.Slot == 0 ? task.NodeId : task.Slot)}";
+        return $"{StackServices.KeyOf(project, spec)}-{(task.Slot == 0 ? task.NodeId : task.Slot)}";
     }
 
     public async Task PrintAsync(IEnumerable<string> serviceIds, bool follows, CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using SwarmOrleans.Cli.Contexts;
+using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Compose.Stacks;
@@ -47,7 +48,7 @@ internal static class ComposeListCommand
     private static string StatusOf(IEnumerable<ServiceState> services)
     {
         var counts = services.SelectMany(state => state.Latest)
-            .CountBy(ContainerRow.StateOf)
+            .CountBy(ContainerFacts.StateOf)
             .OrderBy(count => count.Key, StringComparer.Ordinal);
         return string.Join(", ", counts.Select(count => $"{count.Key}({count.Value})").DefaultIfEmpty("no tasks"));
     }

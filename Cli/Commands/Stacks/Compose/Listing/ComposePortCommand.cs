@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using SwarmOrleans.Cli.Contexts;
+using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Cli.Projects;
 using SwarmOrleans.Contracts;
@@ -34,8 +35,9 @@ internal sealed class ComposePortCommand(GlobalOptions globals, ProjectInput inp
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
         var wanted = ReadPort(result);
-        var key = result.GetValue(_service)!;
-        var slot = result.GetValue(_index) ?? 0;
+        var (key, replica, _) = await new ServiceKeys(globals, input, result)
+            .FindAsync(result.GetValue(_service)!, cancellationToken);
+        var slot = result.GetValue(_index) ?? (uint.TryParse(replica, out var named) ? named : 0);
         var project = await DeployedProject.ReadAsync(globals, input, result, [key], cancellationToken);
         var state = project.Select([key]).SingleOrDefault();
         var task = state?.OnNodes.Where(t => ContainerRow.IsUp(t) && (slot == 0 || t.Slot == slot)).MinBy(t => t.Slot);
@@ -44,7 +46,7 @@ internal sealed class ComposePortCommand(GlobalOptions globals, ProjectInput inp
             throw new CommandException($"service {key} is not running{(slot == 0 ? "" : $" replica {slot}")}");
         }
 
-        var ports = ContainerRow.PortsOf(state!.Service, task).ToList();
+        var ports = ContainerFacts.PortsOf(state!.Service, task).ToList();
         if (ports.Find(port => NameOf(port) == wanted) is not { } found)
         {
             var others = string.Join(", ", ports.Select(NameOf).Distinct().DefaultIfEmpty("none"));

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using SwarmOrleans.Cli.Commands.Services;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Progress;
@@ -35,15 +36,17 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
 
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
+        var named = await new ServiceKeys(globals, input, result) { TakesReplicas = true }
+            .ReadAsync(result.GetValue(_services)!, cancellationToken);
         if (result.GetValue(_keys) || result.GetValue(_format) is { Length: > 0 })
         {
-            await WriteAsComposeAsync(result, cancellationToken);
+            await WriteAsComposeAsync(result, named, cancellationToken);
             return;
         }
 
         var client = globals.Client(result);
         var name = await input.ReadNameAsync(result, cancellationToken);
-        var found = await StackServices.NamedAsync(client, name, result.GetValue(_services)!, cancellationToken);
+        var found = await StackServices.NamedAsync(client, name, named, cancellationToken);
         var states = await StackState.ReadByIdAsync(
             globals.Connect(result), [.. found.Select(s => s.Id)], cancellationToken);
         var listed = states.SelectMany(
@@ -60,12 +63,22 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
         }
         else
         {
-            await TaskTable.WriteAsync(globals, client, tasks, all: true, result, cancellationToken);
+            await WriteTableAsync(result, states, tasks, cancellationToken);
             var held = found.Where(service => service.Wait() is not null);
             StackReport.Warn(globals, held.Select(s => $"{s.Spec.Annotations.Name}: {s.Wait()!.Message}"));
             var idle = states.Where(state => state.Service.IsStopped() && !state.Latest.Any(task => task.IsStopped()));
             StackReport.Warn(globals, idle.Select(state => $"{state.Name} is stopped, and gets no tasks"));
         }
+    }
+
+    private Task WriteTableAsync(
+        ParseResult result, IEnumerable<ServiceState> states, List<SwarmTask> tasks, CancellationToken stop)
+    {
+        var vacant = states.Where(state => !state.Latest.Any() && result.GetValue(_status) is not { Length: > 0 })
+            .Select(state => (state.Name, ServiceOverview.StatusOf(state.Assessment)));
+        return globals.FitsLists
+            ? TaskOverview.WriteAsync(globals, result, tasks, vacant, stop)
+            : TaskTable.WriteAsync(globals, globals.Client(result), tasks, all: true, result, stop);
     }
 
     // In a start-first update, the old task serves beside the latest one.
@@ -74,12 +87,11 @@ internal sealed class ComposeTasksCommand(GlobalOptions globals, ProjectInput in
 
     // Null without the flag.
     private bool? HasStatus(ParseResult result, SwarmTask task) =>
-        result.GetValue(_status) is { Length: > 0 } states ? states.Contains(ContainerRow.StateOf(task)) : null;
+        result.GetValue(_status) is { Length: > 0 } states ? states.Contains(ContainerFacts.StateOf(task)) : null;
 
     // Compose has one container for each slot, and lists nothing for a project that is down.
-    private async Task WriteAsComposeAsync(ParseResult result, CancellationToken cancellationToken)
+    private async Task WriteAsComposeAsync(ParseResult result, string[] named, CancellationToken cancellationToken)
     {
-        var named = result.GetValue(_services)!;
         var client = globals.Client(result);
         var (project, found) = await FindAsync(result, named, cancellationToken);
         var states = await StackState.ReadByIdAsync(
