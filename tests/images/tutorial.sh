@@ -97,7 +97,7 @@ start_pebble
 start_storage
 
 for host in 0 1 2 "$user"; do on "$host" apt install swarmorleans; done
-SWARMD_CREATION_OPTIONS='--default-addr-pool 10.77.0.0/16' on 0 systemctl enable --now swarmd
+on 0 systemctl enable --now swarmd
 until_true 60 "m1 is ready" ready 1
 swarm ingress enable --acme-directory "https://$at:14000/dir" --acme-ca "$lab/pebble.pem" > /dev/null
 swarm ingress disable > /dev/null
@@ -148,8 +148,6 @@ on 0 swarmd recover "$target" --password-file "$lab/safe/backup.password" --env-
   tee "$lab/recover.log"
 join=$(grep -m 1 -o 'swarmd join --token .*' "$lab/recover.log")
 for host in 1 2; do on $host bash -exc "$join"; done
-swarm network create later > /dev/null
-until_true 60 "a new network comes from the pool" on 0 sh -c 'swarmctl network inspect later | grep -q " 10\.77\."'
 until_true 300 "the site is back" on "$user" curl -fsS -m 10 -o "$lab/visit" https://counter.example.com
 echo "  the recovery took $((SECONDS - began)) s"
 swarm backup ls

@@ -4,9 +4,9 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 namespace SwarmOrleans.Tests.EndToEnd;
 
 [Trait(Tier.Trait, Tier.Extended)]
-public sealed class SwarmParityTests : LabTest
+public sealed class SwarmParityTests : BackupLabTest
 {
-    private const string Api = "curl -fsS --unix-socket /run/api.sock -H Content-Type:application/json";
+    private const string Api = "curl -fsS --unix-socket /run/swarm-docker.sock -H Content-Type:application/json";
 
     private const string Project = """
         services:
@@ -20,10 +20,10 @@ public sealed class SwarmParityTests : LabTest
         """;
 
     [Fact]
-    public async Task SwapReachesContainers_AndNetworksComeFromThePool()
+    public async Task SwapReachesContainers_AndNetworksComeFromThePool_AlsoAfterARecovery()
     {
-        string[] flags = ["--default-addr-pool=10.77.0.0/16", "--listen-docker-api=unix:///run/api.sock"];
-        await StartAsync(new LabOptions { Hosts = 1, SwarmdFlags = flags }, "curl", "script");
+        string[] flags = ["--default-addr-pool=10.77.0.0/16"];
+        await StartAsync(new LabOptions { Hosts = 1, SwarmdFlags = flags }, "curl", "script", "restic");
         await Hosts[0].WriteAsync("shop/compose.yaml", Project);
         await RunAsync($"{Api} -d '{Spec}' d/v1.52/services/create");
         await RunAsync("swarmctl service create --name flag --limit-memory 64m --memory-swap 32m tiny");
@@ -43,6 +43,14 @@ public sealed class SwarmParityTests : LabTest
         Assert.StartsWith("10.77.", $"{network["Services"]!["shop_web"]!["Tasks"]![0]!["EndpointIP"]}");
         var usage = Assert.Single(network["Status"]!["IPAM"]!["Subnets"]!.AsObject()).Value!;
         Assert.Equal(256, (int)usage["IPsInUse"]! + (int)usage["DynamicIPsAvailable"]!);
+
+        Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "backups")).FullName;
+        Assert.True((await TryEnableAsync()).IsSuccess);
+        await Hosts[0].Swarmd.DeleteStateAsync();
+        Hosts[0].Swarmd.Flags.Clear();
+        await RecoverAsync(Hosts[0]);
+        await RunAsync("swarmctl network create later");
+        await Hosts[0].UntilPrintsAsync("swarmctl network inspect later", @"Subnet +: 10\.77\.");
     }
 
     private Task<string> RunAsync(string script) => Hosts[0].ShellAsync($"cd shop; exec 2>&1 < /dev/null; {script}");
