@@ -63,9 +63,9 @@ internal static class ImageCommands
             globals,
             "images",
             new TextTable("Name", "Tags", "Digest", "Platform", "Size", "Pushed", "Copies", "Services")
-        {
-            Optional = ["Platform", "Pushed", "Copies"],
-        },
+            {
+                Optional = ["Platform", "Pushed", "Copies"],
+            },
             async (result, cancellationToken) =>
             {
                 var response = await (await ConnectAsync(globals, result, cancellationToken)).ListImagesAsync(new ListImagesRequest(), cancellationToken: cancellationToken);
