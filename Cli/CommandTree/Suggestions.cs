@@ -27,7 +27,7 @@ internal sealed partial class Suggestions(Command root, GlobalOptions globals, P
         }
 
         line = line[..Math.Min(line.Length, int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture))];
-        string[] words = [.. CommandLineParser.SplitCommandLine(line).Skip(1)];
+        string[] words = [.. CommandLineParser.SplitCommandLine(line).Skip(1).Select(ExpandHome)];
         var typed = line.EndsWith(' ') || words.Length == 0 ? "" : words[^1];
         var found = await FindAsync(typed.Length == 0 ? words : words[..^1], typed);
 
@@ -40,6 +40,10 @@ internal sealed partial class Suggestions(Command root, GlobalOptions globals, P
 
         return true;
     }
+
+    private static string ExpandHome(string word) => word.StartsWith("~/", StringComparison.Ordinal)
+        ? Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) + word[1..]
+        : word;
 
     private static IEnumerable<Option> InheritedBy(Command command) => command.Parents.OfType<Command>()
         .SelectMany(parent => parent.Options.Where(option => option.Recursive).Concat(InheritedBy(parent)));

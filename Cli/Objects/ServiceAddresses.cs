@@ -46,7 +46,8 @@ internal sealed class ServiceAddresses(IngressSpec? proxy, bool isServed)
     {
         var urls = service.Spec.Routes.Where(route => route.IsForwarded)
             .Select(route => UrlOf(route, proxy) + (isServed ? "" : " (ingress is off)"));
-        var onHost = ports.Where(port => port.PublishMode == PortConfig.Types.PublishMode.Host);
+        var onHost = ports.Where(
+            port => port is { PublishMode: PortConfig.Types.PublishMode.Host, PublishedPort: > 0 });
         string[] all = [.. urls, DockerText.PublishedPorts(ports), DockerText.TaskPorts(onHost)];
         return string.Join(", ", all.Where(text => text.Length > 0).Distinct());
     }

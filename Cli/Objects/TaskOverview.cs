@@ -30,7 +30,7 @@ internal static class TaskOverview
         var hasTwins = tasks.DistinctBy(task => TaskNames.Of(task, task.NodeId)).Count() < tasks.Count;
         var table = new TextTable("Name", "Status", ServiceAddresses.Header, "Node", "Image", "ID", "Note")
         {
-            Optional = hasTwins ? ["Image", ServiceAddresses.Header] : ["ID", "Image"],
+            Optional = hasTwins ? ["Image"] : ["ID", "Image"],
         };
         foreach (var task in tasks)
         {

@@ -68,6 +68,11 @@ internal sealed class ExecCommand : Command
             {
                 var name = ProjectNames.Service(await project.ReadNameAsync(result, cancellationToken), request.Target);
                 var replica = result.GetValue(_index) is { } slot ? $"{slot}" : target.Replica;
+                if (target.Replica is not null && target.Replica != replica)
+                {
+                    throw new CommandException($"--index {replica} contradicts {result.GetValue(_target)}");
+                }
+
                 request.Target = replica is null ? name : $"{name}.{replica}";
             }
 

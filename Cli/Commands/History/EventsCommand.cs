@@ -16,7 +16,8 @@ internal static class EventsCommand
         var command = new Command("events", "Show the last 200 events of a service") { name };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var service = await ShortNames.ServiceAsync(globals.Client(result), result.GetValue(name)!, cancellationToken);
+            var service = await ShortNames.ServiceAsync(
+                globals.Client(result), result.GetValue(name)!, cancellationToken);
             var request = new ListServiceEventsRequest { ServiceId = service.Id };
             var events = (await new Histories.HistoriesClient(globals.Connect(result)).ListServiceEventsAsync(request, cancellationToken: cancellationToken)).Events;
             if (globals.IsJson(result))

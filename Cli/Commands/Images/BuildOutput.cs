@@ -65,7 +65,7 @@ internal sealed partial class BuildOutput(GlobalOptions globals, string service,
     [GeneratedRegex(@"\e\[[0-9;]*[mK]")]
     private static partial Regex Styles();
 
-    [GeneratedRegex(@"(?i)(?<![\w/-])(warn|\w*warning|deprecated)(?=[\s:\]!]|$)(?! found)")]
+    [GeneratedRegex(@"(?i)(?<![\w/-])(warn|\w*warning|deprecat(ed|ion))(?=[\s:\]!]|$)(?! found)")]
     private static partial Regex Warning();
 
     // A builder's echo of the Dockerfile.

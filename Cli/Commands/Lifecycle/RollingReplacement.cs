@@ -5,6 +5,7 @@ using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Cli.Projects;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration.Assessing;
 using SwarmOrleans.Orchestration.Objects;
 using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
@@ -34,15 +35,20 @@ internal sealed class RollingReplacement(GlobalOptions globals, ParseResult resu
             foreach (var group in project.Graph.StartOrder(left.ConvertAll(state => state.Name)))
             {
                 var states = project.Named(group);
+
+                // An earlier update may have waited for the dependencies that have just been restarted.
+                if (states.FindAll(state => state.Service.DependencyWait is not null) is [_, ..] pending)
+                {
+                    await GuardedWaitAsync(pending, cancellationToken);
+                }
+
                 foreach (var state in states)
                 {
                     await ForceUpdateAsync(state, cancellationToken);
                     left.Remove(state);
                 }
 
-                var lookup = new StackScope(project.Name, IsProject: true).Command("ps");
-                await WaitGuard.RunAsync(
-                    globals, "the restart", lookup, () => WaitAsync(states, cancellationToken), cancellationToken);
+                await GuardedWaitAsync(states, cancellationToken);
             }
         }
         finally
@@ -52,9 +58,10 @@ internal sealed class RollingReplacement(GlobalOptions globals, ParseResult resu
     }
 
     // A forced update would spread a spec that has failed, or is still on trial.
-    private static bool IsInUpdate(Service service) =>
-        service is { Canary: not null } or { DependencyWait: not null }
-        || service.UpdateStatus?.State is State.Updating or State.Paused or State.RollbackStarted;
+    private static bool IsInUpdate(Service service) => service
+        is { Canary: not null }
+        or { UpdateStatus.State: State.Paused or State.RollbackStarted }
+        or { UpdateStatus.State: State.Updating, DependencyWait: null };
 
     private async Task ForceUpdateAsync(ServiceState state, CancellationToken cancellationToken)
     {
@@ -77,12 +84,33 @@ internal sealed class RollingReplacement(GlobalOptions globals, ParseResult resu
         _display.Begin(state.Name, "Restarting", globals.IsJson(result) ? globals.Error : globals.Output);
     }
 
+    private async Task GuardedWaitAsync(List<ServiceState> states, CancellationToken cancellationToken)
+    {
+        var lookup = new StackScope(project.Name, IsProject: true).Command("ps");
+        await WaitGuard.RunAsync(
+            globals, "the restart", lookup, () => WaitAsync(states, cancellationToken), cancellationToken);
+    }
+
     private async Task WaitAsync(List<ServiceState> states, CancellationToken cancellationToken)
     {
         var reader = new AssessmentReader(globals.Connect(result), TimeProvider.System);
         var wait = new StackWait(reader.ReadAsync, _display, TimeProvider.System);
-        var failures = await wait.RunAsync(states.Select(state => state.Service.Id), cancellationToken);
+        var ids = states.ConvertAll(state => state.Service.Id);
+        var failures = (await wait.RunAsync(ids, cancellationToken)).ToList();
         _display.End();
+        foreach (var assessment in await reader.ReadAsync(ids, cancellationToken))
+        {
+            var name = assessment.Service.Spec.Annotations.Name;
+            if (assessment.Service.DependencyWait is not null)
+            {
+                wait.Warnings.Add($"the update of {name} stays pending, and goes on once its dependencies are ready");
+            }
+            else if (new RolloutProgress(assessment).Exited is { } task && !failures.Exists(f => f.Service == name))
+            {
+                failures.Add(new ServiceFailure(name, "it was running, and a new task has exited", task));
+            }
+        }
+
         StackReport.Warn(globals, wait.Warnings);
         await new FailureReport(globals, result)
             .ThrowIfAnyAsync(failures, $"{states.Count} services", cancellationToken);

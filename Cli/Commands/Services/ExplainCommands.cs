@@ -46,7 +46,8 @@ internal static class ExplainCommands
         var command = new Command("explain", "Explain why a service has not converged") { name };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var service = await ShortNames.ServiceAsync(globals.Client(result), result.GetValue(name)!, cancellationToken);
+            var service = await ShortNames.ServiceAsync(
+                globals.Client(result), result.GetValue(name)!, cancellationToken);
             var request = new ExplainServiceRequest { ServiceId = service.Id };
             var explanation = await globals.ExplainerClient(result).ExplainServiceAsync(request, cancellationToken: cancellationToken);
             if (globals.IsJson(result))

@@ -37,22 +37,42 @@ internal static partial class Timestamps
         return TimeOfDay().IsMatch(text) && end.CompareTo(start) < 0 ? Parse(field, text, now.AddDays(1)) : end;
     }
 
-    /// <summary>When the clock last showed a time such as <c>03:00</c>, or in UTC <c>03:00Z</c>.</summary>
+    /// <summary>When the clock last showed <c>03:00</c>, <c>03:00Z</c> or <c>03:00+09:00</c>.</summary>
     public static DateTimeOffset LastOccurrence(string field, string text, DateTimeOffset now, TimeZoneInfo local)
     {
-        if (!TimeOnly.TryParse(text.TrimEnd('Z'), CultureInfo.InvariantCulture, out var time))
+        var offset = TimeOfDay().Match(text).Groups[1].Value;
+        if (!TimeOnly.TryParse(text[..^offset.Length], CultureInfo.InvariantCulture, out var time))
         {
             throw new InvalidValueException(field, text, "must be a time of day from 00:00 to 23:59:59");
         }
 
-        var zone = text.EndsWith('Z') ? TimeZoneInfo.Utc : local;
+        var zone = ZoneOf(field, text, offset, local);
         var today = TimeZoneInfo.ConvertTime(now, zone).Date + time.ToTimeSpan();
         return InZone(today) <= now ? InZone(today) : InZone(today.AddDays(-1));
 
         DateTimeOffset InZone(DateTime clock) => new(clock, zone.GetUtcOffset(clock));
     }
 
-    [GeneratedRegex(@"^[0-9]{1,2}(?::[0-9]{2}){1,2}Z?\z")]
+    private static TimeZoneInfo ZoneOf(string field, string text, string offset, TimeZoneInfo local)
+    {
+        if (offset.Length > 0)
+        {
+            return DateTimeOffset.TryParse($"2000-01-01T00:00{offset}", CultureInfo.InvariantCulture, out var sample)
+                ? TimeZoneInfo.CreateCustomTimeZone(offset, sample.Offset, null, null)
+                : throw new InvalidValueException(field, text, "must have an offset from -14:00 to +14:00");
+        }
+
+        // .NET takes a rule such as JST-9 for UTC.
+        var rule = Environment.GetEnvironmentVariable("TZ") ?? "";
+        if (local.HasSameRules(TimeZoneInfo.Utc) && rule.AsSpan().ContainsAnyInRange('1', '9'))
+        {
+            throw new InvalidValueException(field, text, $"needs an offset such as +09:00: TZ={rule} names no zone");
+        }
+
+        return local;
+    }
+
+    [GeneratedRegex(@"^[0-9]{1,2}(?::[0-9]{2}){1,2}(Z|[+-][0-9]{2}:[0-9]{2})?\z")]
     private static partial Regex TimeOfDay();
 
     [GeneratedRegex(@"^(?:0|[0-9]{2,12})(?:\.[0-9]{1,9})?\z")]

@@ -25,7 +25,7 @@ internal sealed class NetworkDetails(SwarmClients swarm, Network network)
             fields["Peers"] = new JsonArray([.. members.Peers.Select(PeerOf)]);
         }
 
-        if (context.Request.Query.IsTrue("verbose") && members.Tasks.Count > 0)
+        if (context.Request.Query.IsTrue("verbose") && members.Tasks.Any(task => task.ServiceId.Length > 0))
         {
             var services = (await swarm.Control.ListServicesAsync(new(), options)).Services;
             fields["Services"] = ServicesOf(services, members, nodes);

@@ -10,7 +10,8 @@ public sealed class SwarmParityTests : BackupLabTest
 
     private const string Project = """
         services:
-          web: {image: tiny, pull_policy: never, restart: always, mem_limit: 64m, memswap_limit: 96m, volumes: [data:/d]}
+          web: {image: tiny, pull_policy: never, restart: always,
+            mem_limit: 64m, memswap_limit: 96m, volumes: [data:/d]}
         volumes: {data: {}}
         """;
 

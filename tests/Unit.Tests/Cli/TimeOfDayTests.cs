@@ -11,6 +11,8 @@ public sealed class TimeOfDayTests
     [InlineData("5:30:00", 0)]
     [InlineData("06:00", 1410)]
     [InlineData("03:00Z", 30)]
+    [InlineData("12:00+09:00", 30)]
+    [InlineData("22:00-05:00", 30)]
     public void Time_IsItsLastOccurrence(string text, int minutesAgo)
     {
         var zone = TimeZoneInfo.CreateCustomTimeZone("east", TimeSpan.FromHours(2), null, null);

@@ -19,6 +19,7 @@ public sealed class SwapTests : DockerApiTest
 
         await PostAsync($"{version}/services/web/update?version={index}", Spec.Replace("\"SwapBytes\":4096,", ""));
 
-        Assert.Equal(left, $"{(await GetAsync("/services/web"))!["Spec"]!["TaskTemplate"]!["Resources"]!["SwapBytes"]}");
+        var shown = await GetAsync("/services/web");
+        Assert.Equal(left, $"{shown!["Spec"]!["TaskTemplate"]!["Resources"]!["SwapBytes"]}");
     }
 }

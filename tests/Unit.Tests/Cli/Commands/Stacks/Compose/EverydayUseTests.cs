@@ -132,10 +132,21 @@ public sealed class EverydayUseTests : RunningProjectTest
         await ComposeAsync("stop db");
 
         Assert.Equal("Restarting service shop_web", await ComposeAsync("restart --rolling"));
-        var paused = new Service(Stored("web")) { UpdateStatus = new() { State = UpdateStatus.Types.UpdateState.Paused } };
+        var paused = Stored("web").Clone();
+        paused.UpdateStatus = new() { State = UpdateStatus.Types.UpdateState.Paused };
         await CommitAsync(new StoreTransaction().Update(paused));
         Says("its update has not ended", await ComposeFailsAsync("restart --rolling"));
         Assert.Equal(1UL, TaskOf("web").ForceUpdate);
+    }
+
+    [Fact]
+    public async Task RollingRestart_FailsIfAServerExitsWithStatusZero()
+    {
+        Services("web: {image: x, deploy: {update_config: {monitor: 1ms}}}");
+        await UpAsync();
+        Exits["web"] = 0;
+
+        Says("a new task has exited", await ComposeFailsAsync("restart --rolling"));
     }
 
     [Theory]
