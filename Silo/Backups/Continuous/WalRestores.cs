@@ -39,7 +39,7 @@ internal sealed class WalRestores(
         var before = request.Before?.ToDateTimeOffset() > time.GetUtcNow()
             ? time.GetUtcNow().ToTimestamp()
             : request.Before;
-        var spools = await ReadSpoolsAsync(streams, seals ? row.ClaimIds : [], before, cancellationToken);
+        var spools = await ReadSpoolsAsync(streams, seals ? [.. row.ClaimIds] : [], before, cancellationToken);
         var uploads = await ReadAsync(choice.Volume, cancellationToken);
         var all = new WalPoints(store.Current, ReplayRules.StreamsOf(store.Current, choice.Volume), uploads, spools)
         {
@@ -115,7 +115,7 @@ internal sealed class WalRestores(
 
     // They are read before the target, because WAL leaves a spool only after it has reached the target.
     private async Task<Dictionary<string, WalReply>> ReadSpoolsAsync(
-        List<WalStream> streams, IList<string> sealedClaims, Timestamp? awaited, CancellationToken cancellationToken)
+        List<WalStream> streams, List<string> sealedClaims, Timestamp? awaited, CancellationToken cancellationToken)
     {
         var spools = new Dictionary<string, WalReply>();
         foreach (var stream in streams)

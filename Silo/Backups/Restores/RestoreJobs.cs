@@ -119,9 +119,13 @@ internal sealed class RestoreJobs(
             catch (ResticException e) when (e.IsAboutRepository)
             {
                 await SuspectAsync(row, cancellationToken);
+                var repair = row.Snapshot.Replay is { End: > 0 }
+                    ? $"run \"swarmctl backup check {row.Progress.BackupOf}\" and restore again, "
+                        + "since the receiver may still have that WAL; otherwise "
+                    : "";
                 throw new NodeStreamException(
-                    $"{e.Message}; backup {BackupNames.ShortId(row.Snapshot)} may be damaged: choose an earlier one "
-                    + $"by its ID in \"swarmctl backup ls {row.Progress.BackupOf}\". "
+                    $"{e.Message}; backup {BackupNames.ShortId(row.Snapshot)} may be damaged: {repair}"
+                    + $"choose an earlier one by its ID in \"swarmctl backup ls {row.Progress.BackupOf}\". "
                     + "A repair backs up the present data, which then becomes the latest");
             }
             catch (NodeStreamException e) when (e.IsTransient && command.Verb != Verb.Load)

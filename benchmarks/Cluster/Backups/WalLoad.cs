@@ -52,7 +52,8 @@ internal sealed class WalLoad(TestLab lab, Report report)
         await load.CompareRestoresAsync(rounds: 3);
     }
 
-    private static Task<string> ShellAsync(Host host, string line) => host.RunAsync("bash", "-eo", "pipefail", "-c", line);
+    private static Task<string> ShellAsync(Host host, string line) =>
+        host.RunAsync("bash", "-eo", "pipefail", "-c", line);
 
     private static async Task<double> NumberAsync(Host host, string line) =>
         double.Parse(await ShellAsync(host, line), CultureInfo.InvariantCulture);
@@ -70,7 +71,8 @@ internal sealed class WalLoad(TestLab lab, Report report)
         {
             await ShellAsync(lab.Hosts[0], $"""
                 swarmctl service create --name db{port} --image postgres --constraint node.hostname==h1 --detach=false \
-                  --mount type=volume,src=db{port},dst=/var/lib/postgresql/data --label swarmorleans.backup-trial=false \
+                  --mount type=volume,src=db{port},dst=/var/lib/postgresql/data \
+                  --label swarmorleans.backup-trial=false \
                   --publish mode=host,target=5432,published={port} \
                   --label swarmorleans.backup={(port == Ours ? "live" : "off")}
                 """);
@@ -125,7 +127,8 @@ internal sealed class WalLoad(TestLab lab, Report report)
         // This uploads the WAL, which the restore by hand needs.
         await lab.Swarm.CtlAsync("backup", "verify", $"wal/volumes/db{Ours}");
         await ShellAsync(Server, $"cp -r {Target}/wal/volumes/db{Ours} {Target}.copy");
-        await lab.Swarm.CtlAsync("service", "update", $"db{Ours}", "--label-add", "swarmorleans.backup-continuous=false");
+        await lab.Swarm.CtlAsync(
+            "service", "update", $"db{Ours}", "--label-add", "swarmorleans.backup-continuous=false");
         var restic = $"export RESTIC_REPOSITORY={Target}.copy RESTIC_PASSWORD=benchmark";
         var restore = $"swarmctl volume restore db{Ours} --before {time} --force --discard-former";
         var ratios = new List<double>();
@@ -149,7 +152,8 @@ internal sealed class WalLoad(TestLab lab, Report report)
         var watch = Stopwatch.StartNew();
         var command = ShellAsync(host, line);
         var query = $"{Programs}/psql {Login(port)} -Atc 'select count(*) from pgbench_history'";
-        await ShellAsync(lab.Client, $"until [ \"$({query})\" = {rows.Trim()} ]; do sleep 0.2; ((SECONDS < 200)); done");
+        await ShellAsync(
+            lab.Client, $"until [ \"$({query})\" = {rows.Trim()} ]; do sleep 0.2; ((SECONDS < 200)); done");
         var answered = watch.Elapsed.TotalSeconds;
         await command;
         return (answered, watch.Elapsed.TotalSeconds);

@@ -37,9 +37,14 @@ internal sealed partial class BaseUploader(ServerSessions sessions, TimeProvider
         }
 
         snapshot.Contents = new DumpContents { Directories = { new DataDirectory { Path = span.Server.DataPath } } };
+        var links = DataLinks.Pack(source.Directory, span.Server.DataPath);
         var upload = await source.Repository.UploadAsync(
             BackupNames.DumpFile,
-            (output, stop) => WriteAsync(command.TaskId, span, found.Password, output, stop),
+            async (output, stop) =>
+            {
+                await output.WriteAsync(links, stop);
+                await WriteAsync(command.TaskId, span, found.Password, output, stop);
+            },
             snapshot,
             cancellationToken);
         return upload with { Wal = span };

@@ -54,7 +54,8 @@ internal sealed class ServerSessions(IBackupContainers containers, TimeProvider 
             Env =
             {
                 "PGHOST=127.0.0.1", "PGHOSTADDR=127.0.0.1", $"PGPORT={server.Port}", $"PGUSER={server.Role}",
-                $"PGPASSWORD={password}", "PGSSLMODE=disable", "PGOPTIONS=", "PGAPPNAME=swarmorleans", "LC_ALL=C",
+                $"PGPASSWORD={password}", "PGSSLMODE=disable", "PGAPPNAME=swarmorleans", "LC_ALL=C",
+                server.Major >= 14 ? "PGOPTIONS=-c idle_session_timeout=0" : "PGOPTIONS=",
             },
         };
         return containers.ExecAsync(taskId, spec, cancellationToken);

@@ -117,6 +117,10 @@ public static class ReplayRules
         {
             warnings.Add($"the last verification of its continuous backups has failed: {record.VerifyError}");
         }
+        else if (origin?.FailedBaseIds.Contains(point.Replay.Base?.Id ?? "") == true)
+        {
+            warnings.Add("the replay of that base backup has failed a verification");
+        }
 
         plan.Warnings.AddRange(warnings.Select(warning => $"{row.Title()}: {warning}"));
     }

@@ -44,11 +44,18 @@ public sealed class WalCatalog(IEnumerable<BackupSnapshot> snapshots)
         PartsOf(span.ChainId).Any(part => part.Wal.Start <= span.Start && part.Wal.End >= span.End);
 
     /// <summary>The times that can be restored, oldest first.</summary>
-    public List<WalRange> Ranges()
+    /// <param name="failedIds">Base backups whose replay has failed. Earlier ones of a chain share that WAL.</param>
+    public List<WalRange> Ranges(params IReadOnlyCollection<string> failedIds)
     {
         var ranges = new List<WalRange>();
         foreach (var first in Bases)
         {
+            if (failedIds.Contains(first.Id))
+            {
+                ranges.RemoveAll(range => range.ChainId == first.Wal.ChainId);
+                continue;
+            }
+
             if (CoverOf(first) is not [.., var last])
             {
                 continue;

@@ -151,6 +151,7 @@ public static class WalStatus
             }
         }
 
+        ranges.RemoveAll(range => row.FailedBaseIds.Contains(range.BaseId));
         ranges.RemoveAll(range => record is { VerifyError.Length: > 0 } && range.ChainId == lastBase?.Wal?.ChainId);
         return ranges;
     }

@@ -89,6 +89,8 @@ public sealed class WalSteps(StoreView view)
             row.BehindSince = null;
         }
 
+        NoteVerification(row);
+
         // Until a later chain has a base backup, a lost spool tells a restore what is missing.
         foreach (var chain in row.Chains.Where(c => c.HasEnded && view.Find<Node>(c.NodeId) is null).ToList())
         {
@@ -99,5 +101,24 @@ public sealed class WalSteps(StoreView view)
         }
 
         return row;
+    }
+
+    // A record has only the latest base backup.
+    private void NoteVerification(WalStream row)
+    {
+        if (WalFacts.RecordOf(view, row) is not { LastGood.Snapshot: { } last } record)
+        {
+            return;
+        }
+
+        var hasFailed = record.VerifyError.Length > 0 && record.VerifiedAt?.CompareTo(last.Time) >= 0;
+        if (!hasFailed)
+        {
+            row.FailedBaseIds.Remove(last.Id);
+        }
+        else if (!row.FailedBaseIds.Contains(last.Id))
+        {
+            row.FailedBaseIds.Add(last.Id);
+        }
     }
 }

@@ -101,8 +101,14 @@ public static class WalUploads
             }
         }
 
+        var failed = row.FailedBaseIds.Intersect(catalog.Snapshots.Select(snapshot => snapshot.Id)).ToList();
+        row.FailedBaseIds.Clear();
+        row.FailedBaseIds.AddRange(failed);
+
+        // The latest one may pass its next verification. Until then, WalStatus hides it.
+        failed.Remove(lastBase?.Id ?? "");
         row.Ranges.Clear();
-        row.Ranges.AddRange(catalog.Ranges().TakeLast(MaxRanges));
+        row.Ranges.AddRange(catalog.Ranges(failed).TakeLast(MaxRanges));
         row.Images.Clear();
         row.Images.AddRange(catalog.Snapshots.Select(snapshot => snapshot.Wal.Server.Image).Distinct());
     }

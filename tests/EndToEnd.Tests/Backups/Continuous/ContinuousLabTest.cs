@@ -35,7 +35,8 @@ public abstract class ContinuousLabTest : BackupLabTest
             15 => DatabaseImages.Postgres,
             _ => DatabaseImages.Postgres18,
         };
-        return image with { Name = "postgres", Programs = [.. image.Programs, .. Tools.Select(t => $"{programs}/{t}")] };
+        var tools = Tools.Select(tool => $"{programs}/{tool}");
+        return image with { Name = "postgres", Programs = [.. image.Programs, .. tools] };
     }
 
     /// <summary>Deploys the server on the last host, and enables continuous backups.</summary>
@@ -134,7 +135,8 @@ public abstract class ContinuousLabTest : BackupLabTest
     /// <summary>Waits until the server itself knows that a receiver has flushed all its WAL.</summary>
     protected Task UntilReceivedAsync() => Wait.UntilAsync(
         "all WAL is received",
-        async () => await SqlAsync("select bool_or(flush_lsn >= pg_current_wal_lsn()) from pg_stat_replication") == "t");
+        async () =>
+            await SqlAsync("select bool_or(flush_lsn >= pg_current_wal_lsn()) from pg_stat_replication") == "t");
 
     protected async Task<Host> ReceiverAsync()
     {

@@ -43,6 +43,31 @@ public sealed class WalTrapTests : ContinuousLabTest
     }
 
     [Fact]
+    public async Task LinkedConfiguration_Returns_AndLinkedTablesFailTheBaseBackup()
+    {
+        await OpenAsync(new LabOptions { Hosts = 1 }, flags: "");
+        await RunAsync(Server, $"""
+            cd {DataOf(Volume)}
+            echo "idle_session_timeout = 1500ms" > real.conf
+            ln -s real.conf relative.conf
+            ln -s /var/lib/postgresql/data/relative.conf absolute.conf
+            echo "include 'absolute.conf'" >> postgresql.conf
+            """);
+        await SqlAsync("select pg_reload_conf()");
+        await EnableAsync("--continuous");
+        await WriteAsync(3);
+        await UntilReceivedAsync();
+        Assert.DoesNotContain("idle-session", await RunAsync(Server, $"docker logs {Container} 2>&1"));
+
+        await CtlAsync("backup restore shop --newest --force");
+        await AssertRowsAsync(3);
+        Assert.Equal("1500ms", await SqlAsync("show idle_session_timeout"));
+
+        await RunAsync(Server, $"cd {DataOf(Volume)}; ln -s /elsewhere base/1/99999");
+        await Server.UntilPrintsAsync("swarmctl backup run 2>&1 || true", "base/1/99999 is a symbolic link");
+    }
+
+    [Fact]
     public async Task RolledBackServer_DestroysNoReceivedRow_AndAMissingSegmentIsRefused()
     {
         await OpenAsync(new LabOptions { Hosts = 2 });

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
 using Microsoft.Extensions.DependencyInjection;
@@ -100,6 +101,25 @@ public sealed class ContinuousBackupTests : BackupWorldTest
         World.Wal.Faults.Add(("b", WalCommand.Types.Verb.Receive));
         await PassAsync(15);
         Assert.Matches(@"(?s)>interrupted<.*>what was written since.*Z to \d.*it is broken", await PageAsync());
+    }
+
+    [Fact]
+    public async Task RangeThatHasFailedItsVerification_StaysUnlistedAfterANewBaseBackup()
+    {
+        const string Bases = "wal/volumes/db/db.1";
+        await StartAsync(" --continuous");
+        await PassAsync(70);
+        var failedAt = Timestamp.FromDateTimeOffset(Now);
+        Change<BackupRecord>(Bases, record => (record.VerifiedAt, record.VerifyError) = (failedAt, "no replay"));
+        await PassAsync(10);
+        Assert.Empty(WalStatus.RangesOf(View, View.All<WalStream>().Single(), Now));
+
+        await CtlAsync("backup run");
+        Change<BackupRecord>(Bases, record => record.VerifyError = "");
+        await PassAsync(70);
+
+        var range = Assert.Single(WalStatus.RangesOf(View, View.All<WalStream>().Single(), Now));
+        Assert.True(range.Start > failedAt);
     }
 
     private async Task<string> PageAsync()
