@@ -100,11 +100,12 @@ set_up() {
   for host in 0 1 2; do boot $host docker; done
   cp -r "$root/examples" "$lab/checkout/"
   sed -i 's/:3000$/:3000,plain-http/' "$lab/checkout/examples/counter/compose.yaml"
-  ctl cluster create prod admin@m{1,2,3} --package new.deb
+  ctl cluster create prod admin@m{1,2,3} --package new.deb --default-addr-pool 10.77.0.0/16
   give_images 0 1 2
   swarm ingress enable
   run_on 0 env DOMAIN=$domain DB_PASSWORD=secret swarmctl compose -f examples/counter/compose.yaml up
   for host in 0 1 2; do until_true 120 "the route works on host $host" visit $host; done
+  is "its network is from the pool" "$(swarm network inspect counter_default)" '*10.77.*'
   mkdir "$lab/checkout/target"
   swarm backup enable /srv/checkout/target --password-file passphrase ${CONTINUOUS:+--continuous}
 }

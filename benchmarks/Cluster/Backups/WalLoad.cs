@@ -25,7 +25,7 @@ internal sealed class WalLoad(TestLab lab, Report report)
     private const string ManualRestore = """
         restic() { command restic --no-lock --quiet --no-cache "$@"; }
         mkdir -m 700 data
-        restic dump --tag mode=base latest /dump | tar -xC data
+        restic dump --tag mode=base latest /dump | tar --numeric-owner -xC data
         restic restore --tag mode=wal latest --target data/restored
         truncate -s 16M data/restored/wal/*
         mv data/restored/wal/* data/pg_wal/
@@ -53,7 +53,7 @@ internal sealed class WalLoad(TestLab lab, Report report)
     }
 
     private static Task<string> ShellAsync(Host host, string line) =>
-        host.RunAsync("bash", "-eo", "pipefail", "-c", line);
+        host.RunAsync("env", "PGDATABASE=postgres", "bash", "-eo", "pipefail", "-c", line);
 
     private static async Task<double> NumberAsync(Host host, string line) =>
         double.Parse(await ShellAsync(host, line), CultureInfo.InvariantCulture);

@@ -285,6 +285,18 @@ public sealed class WalFailureTests
         Assert.NotEqual(chainId, db.Chain.Id);
     });
 
+    [Fact]
+    public void DeletedRepository_IsReported_AlsoAfterANewBaseBackup() => Database.Run(async db =>
+    {
+        await db.World.PauseAsync(320);
+        db.IsAudited = false;
+        db.World.Wal.Replays.Snapshots.Clear();
+        await db.Shop.BackUpAsync();
+        await db.World.PauseAsync(320);
+
+        Assert.Contains("the target has lost continuous backups", Assert.Single(db.Warnings).Cause);
+    });
+
     // The clients pause for the second that a commit may take to arrive.
     private static async Task<WalEntry> LastArrivalAsync(Database db)
     {

@@ -11,6 +11,11 @@ namespace SwarmOrleans.Agent.Backups;
 /// <param name="NeedsLibraries">Some record is an extension's.</param>
 internal sealed record ReplayTarget(WalRecord? LastRecord, bool NeedsLibraries)
 {
+    private static readonly TimeSpan MaxDropTime = TimeSpan.FromMinutes(10);
+
+    /// <summary>If a DROP DATABASE may be under way at the target, the last point before it. Otherwise empty.</summary>
+    public string EarlierPoint { get; init; } = "";
+
     public string Setting => LastRecord is { } record
         ? $"recovery_target_lsn={WalLayout.Format(record.Start)}"
         : "recovery_target=immediate";
@@ -24,6 +29,8 @@ internal sealed record ReplayTarget(WalRecord? LastRecord, bool NeedsLibraries)
         WalRecord? last = null;
         DateTimeOffset? lastCommit = null;
         var needsLibraries = false;
+        var isMarked = false;
+        var earlierPoint = "";
         while (reader.Next < Math.Max(replay.End, span.End))
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -39,18 +46,28 @@ internal sealed record ReplayTarget(WalRecord? LastRecord, bool NeedsLibraries)
                 break;
             }
 
+            isMarked |= record.MarksDatabase;
+            if (isMarked && record.CommitTime is { } time)
+            {
+                earlierPoint = before - time < MaxDropTime ? PointOf(replay, time) : "";
+                isMarked = false;
+            }
+
             lastCommit = record.CommitTime ?? lastCommit;
             last = before is null || record.CommitTime is not null ? record : last;
         }
 
-        return new ReplayTarget(last, needsLibraries);
+        return new ReplayTarget(last, needsLibraries) { EarlierPoint = earlierPoint };
     }
+
+    private static string PointOf(WalReplay replay, DateTimeOffset? before) =>
+        before >= replay.Base.Wal.Until.ToDateTimeOffset()
+            ? $"{WalPointIds.Of(replay.Base.Id, before)} of {before:u}"
+            : $"{BackupNames.ShortId(replay.Base)} of {replay.Base.Time.ToDateTimeOffset():u}";
 
     private static BackupException Missing(WalReplay replay, ulong position, DateTimeOffset? lastCommit)
     {
-        var reachable = lastCommit >= replay.Base.Wal.Until.ToDateTimeOffset()
-            ? $"{WalPointIds.Of(replay.Base.Id, lastCommit)} of {lastCommit:u}"
-            : $"{BackupNames.ShortId(replay.Base)} of {replay.Base.Time.ToDateTimeOffset():u}";
+        var reachable = PointOf(replay, lastCommit);
         return new BackupException(
             $"the WAL is missing or damaged at {WalLayout.Format(position)}; the last reachable point is {reachable}, "
             + "which --backup and --from-backup accept");

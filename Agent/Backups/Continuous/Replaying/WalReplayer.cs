@@ -109,7 +109,8 @@ internal sealed class WalReplayer(PostgresTools tools, BackupCommand command, IR
         catch (Exception e) when (BackupException.IsExpected(e))
         {
             // That says nothing against the backup.
-            throw new BackupException($"the replay needs the server's image: {e.Message}", isTransient: true);
+            var remedy = $"if it is gone, give its name to a later image of PostgreSQL {_point.Wal.Server.Major}";
+            throw new BackupException($"the replay needs the server's image: {e.Message}; {remedy}", isTransient: true);
         }
     }
 
@@ -193,7 +194,12 @@ internal sealed class WalReplayer(PostgresTools tools, BackupCommand command, IR
         var settings = server.Settings.Append(libraries).Append(target.Setting).Select(setting => $"--{setting}");
         string[] line = ["/bin/sh", "-ec", command.Command, "sh", server.Programs, PostgresTools.Mounted, .. settings];
         var key = $"replay-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(directory)), 0, 8)}";
-        var run = new ToolRun(key, "the replay", image, line) { Directory = data, User = Base.Server.Owner };
+        var run = new ToolRun(key, "the replay", image, line)
+        {
+            Directory = data,
+            User = Base.Server.Owner,
+            Variables = [$"PGUSER={server.Role}", "PGPORT=5432", $"EARLIER_POINT={target.EarlierPoint}"],
+        };
         return tools.RunAsync(run, container => container.RequireSuccessAsync(cancellationToken), cancellationToken);
     }
 }

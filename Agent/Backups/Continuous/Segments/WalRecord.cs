@@ -8,10 +8,13 @@ internal readonly record struct WalRecord(ulong Start, ulong End)
     private const byte LogManager = 0;
     private const byte TransactionManager = 1;
     private const byte TablespaceManager = 5;
+    private const byte HeapManager = 10;
     private const byte FirstCustomManager = 128;
     private const int Switch = 0x40;
     private const int ParameterChange = 0x60;
     private const int CommitPrepared = 0x30;
+    private const int InPlace = 0x70;
+    private const uint SharedTablespace = 1664;
     private const int WalLevelOffset = 20;
     private const long MaxMicroseconds = 200_000_000_000_000_000;
 
@@ -25,6 +28,9 @@ internal readonly record struct WalRecord(ulong Start, ulong End)
 
     /// <summary>Only an extension's library can replay it.</summary>
     public bool IsCustom { get; private init; }
+
+    /// <summary>It changes pg_database outside any transaction, as VACUUM and DROP DATABASE do.</summary>
+    public bool MarksDatabase { get; private init; }
 
     /// <summary>Why no earlier base backup can be replayed past it; null if one can.</summary>
     public string? Barrier { get; private init; }
@@ -46,10 +52,16 @@ internal readonly record struct WalRecord(ulong Start, ulong End)
                 return record with { Barrier = "the server has run with wal_level=minimal" };
             case TablespaceManager when operation == 0:
                 return record with { Barrier = "a tablespace was created" };
+            case HeapManager when (operation & InPlace) == InPlace:
+                return record with { MarksDatabase = IsOfSharedCatalog(head) };
             default:
                 return record;
         }
     }
+
+    // The first block's tablespace follows its header, and the 5 or 7 bytes that describe a page image.
+    private static bool IsOfSharedCatalog(ReadOnlySpan<byte> head) =>
+        head.Slice(HeaderBytes + 4, 7 + sizeof(uint)).IndexOf(BitConverter.GetBytes(SharedTablespace)) >= 0;
 
     // For a record without blocks. A replication origin and a top-level transaction may precede the data's length.
     private static ReadOnlySpan<byte> MainDataOf(ReadOnlySpan<byte> head)

@@ -76,6 +76,14 @@ public sealed class WalCatalog(IEnumerable<BackupSnapshot> snapshots)
         return ranges;
     }
 
+    /// <summary>Whether a range lacks the base backup for a time that has not expired.</summary>
+    public bool HasLost(WalRange range, DateTimeOffset now)
+    {
+        var start = new[] { range.Start.ToDateTimeOffset(), now - Window }.Max();
+        var own = Snapshots.Where(first => first.Mode == BackupMode.Base && first.Wal.ChainId == range.ChainId);
+        return start < range.End.ToDateTimeOffset() && own.All(first => first.Wal.Until.ToDateTimeOffset() > start);
+    }
+
     /// <summary>Those that no time of the last seven days needs (BAK-95).</summary>
     /// <param name="lastBaseId">The base backup that stays however old it is; may be empty.</param>
     /// <param name="now">The time.</param>

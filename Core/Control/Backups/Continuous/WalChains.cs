@@ -127,6 +127,7 @@ public static class WalChains
         foreach (var stored in view.All<WalStream>())
         {
             var row = new WalStream(stored) { State = State.Disconnected, ArchivedAt = null, ArchiveError = "" };
+            row.LostRange = null;
             row.Ranges.Clear();
             row.Images.Clear();
             foreach (var chain in row.Chains)

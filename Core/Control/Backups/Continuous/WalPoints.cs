@@ -117,12 +117,23 @@ public sealed class WalPoints(
         point.Mode = BackupMode.Wal;
         point.Run = "";
         point.Time = before ?? reach.Until;
-        point.Wal = reach;
+        point.Wal = WithLatestImage(reach);
         point.SizeBytes += (long)(reach.End - first.Wal.End);
         point.Replay.End = reach.End;
         point.Replay.Before = before;
         point.Replay.NeedsUpload = (uploads.CoverOf(first).LastOrDefault()?.Wal.End ?? 0) < reach.End;
         return point;
+    }
+
+    // All images of a chain have one major version, and the latest is the most likely to exist still.
+    private WalSpan WithLatestImage(WalSpan reach)
+    {
+        var latest = _all.Snapshots.Select(s => s.Wal).Where(s => s.ChainId == reach.ChainId).MaxBy(s => s.Until)!;
+        var span = reach.Clone();
+        span.Server.Image = latest.Server.Image;
+        span.Server.ImageId = latest.Server.ImageId;
+        span.Server.Programs = latest.Server.Programs;
+        return span;
     }
 
     private BackupSnapshot? EndOf(string chainId)

@@ -56,6 +56,11 @@ internal static class WalProblems
             return Warning($"no other node can receive its WAL, so {loss}: {row.ReceiverError}", retry);
         }
 
+        if (WalStatus.LossOf(row, now) is { } lost)
+        {
+            return Warning(lost, Remedy.Manual("find what has deleted them; this warning ends after a day"));
+        }
+
         return null;
 
         Symptom Warning(string cause, params Remedy[] remedies) =>

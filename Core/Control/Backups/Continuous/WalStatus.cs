@@ -97,6 +97,12 @@ public static class WalStatus
         };
     }
 
+    /// <summary>What the target has lost within the last day; null if nothing.</summary>
+    internal static string? LossOf(WalStream row, DateTimeOffset now) =>
+        row.LostRange is { } lost && now - row.LostAt.ToDateTimeOffset() < TimeSpan.FromDays(1)
+            ? $"the target has lost continuous backups that began at {lost.Start.ToDateTimeOffset():u}"
+            : null;
+
     /// <summary>The newest point that is certain to outlive a node; null if there is none.</summary>
     internal static BackupSnapshot? NewestWithout(StoreView view, WalStream row, string nodeId)
     {
@@ -187,7 +193,8 @@ public static class WalStatus
             yield break;
         }
 
-        string?[] warnings = [row.Warning, .. ReplayRules.OmissionsOf(row.Server, record.LastGood?.Snapshot)];
+        string?[] warnings =
+            [row.Warning, LossOf(row, now), .. ReplayRules.OmissionsOf(row.Server, record.LastGood?.Snapshot)];
         foreach (var warning in warnings.Where(warning => warning?.Length > 0))
         {
             yield return $"warning: {warning}";

@@ -101,6 +101,7 @@ public static class WalUploads
             }
         }
 
+        NoteLostRange(row, catalog, now);
         var failed = row.FailedBaseIds.Intersect(catalog.Snapshots.Select(snapshot => snapshot.Id)).ToList();
         row.FailedBaseIds.Clear();
         row.FailedBaseIds.AddRange(failed);
@@ -111,6 +112,19 @@ public static class WalUploads
         row.Ranges.AddRange(catalog.Ranges(failed).TakeLast(MaxRanges));
         row.Images.Clear();
         row.Images.AddRange(catalog.Snapshots.Select(snapshot => snapshot.Wal.Server.Image).Distinct());
+    }
+
+    private static void NoteLostRange(WalStream row, WalCatalog catalog, DateTimeOffset now)
+    {
+        if (row.Ranges.Where(range => catalog.HasLost(range, now)).ToList() is [var first, ..] lost)
+        {
+            row.LostRange = new WalRange(lost[^1]) { Start = first.Start };
+            row.LostAt = now.ToTimestamp();
+        }
+        else if (row.LostRange?.Start is { } start && catalog.Ranges().Exists(range => range.Start.Equals(start)))
+        {
+            row.LostRange = null;
+        }
     }
 
     private static bool IsCrowded(WalChain chain) => chain.SpoolBytes > Math.Max(MinCrowdedBytes, chain.RoomBytes);

@@ -11,7 +11,7 @@ cd "$data" || exit
 mv postgresql.auto.conf postgresql.auto.conf.kept
 : > recovery.signal
 : > /dev/shm/empty.conf
-echo 'local all all reject' > /dev/shm/hba.conf
+echo 'local all all trust' > /dev/shm/hba.conf
 
 # With hot_standby, the limits would have to be as high as the primary's. The agent syncs the files afterwards.
 "$programs/postgres" -D "$data" "$@" --config_file=/dev/shm/empty.conf --ident_file=/dev/shm/empty.conf \
@@ -22,10 +22,20 @@ server=$!
 while kill -0 $server 2> /dev/null && ! grep -q '^ready' postmaster.pid 2> /dev/null; do
   sleep 0.1 2> /dev/null || sleep 1
 done
+# DROP DATABASE makes its database invalid before it commits.
+invalid=
+if [ -n "$EARLIER_POINT" ]; then
+  invalid=$("$programs/psql" -XAtw -h /dev/shm -d template1 \
+    -c 'select min(datname) from pg_database where datconnlimit = -2') || true
+fi
 kill -INT $server 2> /dev/null || true
 wait $server
 if [ -e recovery.signal ]; then
   echo 'error: the server has not reached its recovery target' >&2
+  exit 1
+fi
+if [ -n "$invalid" ]; then
+  echo "error: DROP DATABASE $invalid had begun by then; --backup and --from-backup accept $EARLIER_POINT" >&2
   exit 1
 fi
 

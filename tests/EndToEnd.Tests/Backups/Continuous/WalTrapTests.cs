@@ -68,6 +68,31 @@ public sealed class WalTrapTests : ContinuousLabTest
     }
 
     [Fact]
+    public async Task TimeWithinADropDatabase_Fails_AndNamesThePointBeforeIt()
+    {
+        await OpenAsync(new LabOptions { Hosts = 1 });
+        await SqlAsync("create database other", @"\connect other", "create table kept as select 42");
+        await WriteAsync(3);
+
+        // The statement waits for a checkpoint.
+        var checkpointer = await SqlAsync("select pid from pg_stat_activity where backend_type = 'checkpointer'");
+        await RunAsync(Server, $"docker exec {Container} sh -c 'kill -STOP {checkpointer}'");
+        var drop = SqlAsync("drop database other");
+        const string Marked = "select min(datconnlimit) from pg_database";
+        await Wait.UntilAsync("it is invalid", async () => await SqlAsync(Marked) == "-2");
+        await WriteAsync(1);
+        var before = Now();
+        await RunAsync(Server, $"docker exec {Container} sh -c 'kill -CONT {checkpointer}'");
+        await drop;
+
+        var failure = await RunAsync(Server, $"! swarmctl backup restore shop --before {before} --force 2>&1");
+        Assert.Contains("DROP DATABASE other had begun", failure);
+        await CtlAsync($"backup restore shop --force --backup {failure.Split(" accept ")[1].Split(' ')[0]}");
+        await AssertRowsAsync(3);
+        Assert.Equal("42", await SqlAsync(@"\connect other", "table kept"));
+    }
+
+    [Fact]
     public async Task RolledBackServer_DestroysNoReceivedRow_AndAMissingSegmentIsRefused()
     {
         await OpenAsync(new LabOptions { Hosts = 2 });
