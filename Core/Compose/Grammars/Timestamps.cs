@@ -62,7 +62,7 @@ internal static partial class Timestamps
                 : throw new InvalidValueException(field, text, "must have an offset from -14:00 to +14:00");
         }
 
-        // .NET takes a rule such as JST-9 for UTC.
+        // .NET takes a POSIX rule such as EST5 for UTC.
         var rule = Environment.GetEnvironmentVariable("TZ") ?? "";
         if (local.HasSameRules(TimeZoneInfo.Utc) && rule.AsSpan().ContainsAnyInRange('1', '9'))
         {
