@@ -162,9 +162,8 @@ public sealed class WalPoints(
         if (chain is not null && !spools.ContainsKey(chainId))
         {
             var unstored = chain.HasEnded ? TimeSpan.Zero : WalStatus.StoreInterval;
-            var gap = view.Find<Node>(chain.NodeId) is null
-                ? "its newest WAL is on a node that has left the swarm"
-                : $"its newest WAL is on {view.NodeName(chain.NodeId)}, which does not answer";
+            var fate = view.Find<Node>(chain.NodeId) is null ? "has left the swarm" : "does not answer";
+            var gap = $"its newest WAL is on {view.NodeName(chain.NodeId)}, which {fate}";
             return (gap, until + unstored.ToDuration());
         }
 
