@@ -93,7 +93,7 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
     }
 
     /// <summary>Restores a command's snapshot or point in time, and returns the path of its content.</summary>
-    public Task<string> WriteAsync(
+    public async Task<(string Path, string Warning)> WriteAsync(
         BackupCommand command,
         IRepository repository,
         string directory,
@@ -103,11 +103,12 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
         var item = command.Items[0];
         if (item.Snapshot.Replay is null)
         {
-            return WriteAsync(item, repository, directory, use, cancellationToken);
+            return (await WriteAsync(item, repository, directory, use, cancellationToken), "");
         }
 
         var replayer = new WalReplayer(Tools!, command, repository, VolumeFiles.RealPath(directory)!);
-        return WriteAsync(item.Snapshot.SizeBytes, ReplayAsync, directory, use, cancellationToken);
+        var path = await WriteAsync(item.Snapshot.SizeBytes, ReplayAsync, directory, use, cancellationToken);
+        return (path, replayer.Warning);
 
         async Task<string> ReplayAsync(CancellationToken stop) => Path.Join(directory, await replayer.RunAsync(stop));
     }

@@ -36,6 +36,15 @@ internal sealed partial class IsolatedContainer(DockerClient client, string id)
         }
     }
 
+    /// <summary>The last line of its standard output; empty for none.</summary>
+    public async Task<string> LastOutputLineAsync(CancellationToken cancellationToken)
+    {
+        var parameters = new ContainerLogsParameters { ShowStdout = true, Tail = "40" };
+        using var log = await client.Containers.GetContainerLogsAsync(id, parameters, cancellationToken);
+        var (output, _) = await log.ReadOutputToEndAsync(cancellationToken);
+        return string.Concat(output.TrimEnd().Split('\n')[^1].Take(MaxLineLength).Where(c => !char.IsControl(c)));
+    }
+
     /// <summary>How it has exited; null if it has not.</summary>
     public async Task<string?> FindExitAsync(CancellationToken cancellationToken)
     {

@@ -134,7 +134,7 @@ internal sealed class RestoreAgent(
                     ? await DownloadAsync(place, command, cancellationToken)
                     : new StagedContent(imported);
                 await place.PutAsideAsync(staged.Path, cancellationToken);
-                swap.Stage(staged.Layout);
+                swap.Stage(staged.Layout, staged.Warning);
                 break;
             case Verb.Install:
                 await PrepareLoadAsync(place, swap, command, cancellationToken);

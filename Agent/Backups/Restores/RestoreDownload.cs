@@ -6,7 +6,7 @@ using SwarmOrleans.Restic;
 namespace SwarmOrleans.Agent.Backups;
 
 /// <summary>A synced file or directory to swap in, and what a dump will fill in it.</summary>
-internal sealed record StagedContent(string Path, DumpLayout? Layout = null);
+internal sealed record StagedContent(string Path, DumpLayout? Layout = null, string Warning = "");
 
 /// <summary>Makes the content of a DOWNLOAD. A dump stays in the download directory.</summary>
 internal sealed class RestoreDownload(
@@ -47,7 +47,7 @@ internal sealed class RestoreDownload(
             await RequireRoomAsync(item.Snapshot.SizeBytes, cancellationToken);
         }
 
-        var entry = await downloader.WriteAsync(
+        var (entry, warning) = await downloader.WriteAsync(
             command.Backup, repository, _directory, DiskUse.Restore, cancellationToken);
         if (!Path.Exists(entry) || new FileInfo(entry).LinkTarget is not null)
         {
@@ -72,7 +72,8 @@ internal sealed class RestoreDownload(
             return new StagedContent(files);
         }
 
-        return new StagedContent(entry, command.Layout is null ? null : DumpStaging.Trim(entry, command.Layout));
+        var layout = command.Layout is null ? null : DumpStaging.Trim(entry, command.Layout);
+        return new StagedContent(entry, layout, warning);
     }
 
     private async Task<StagedContent> StageDumpAsync(

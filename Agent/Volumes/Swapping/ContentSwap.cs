@@ -40,13 +40,14 @@ internal sealed class ContentSwap(ISwapPlace place, RestoreCommand command)
     private bool IsAsideNeeded => place.HasAsideData || command.KeepsEmpty;
 
     /// <summary>Makes what is beside the volume the content to restore.</summary>
-    public void Stage(DumpLayout? layout = null) => place.Journal = new SwapJournal
+    public void Stage(DumpLayout? layout = null, string warning = "") => place.Journal = new SwapJournal
     {
         OperationId = command.OperationId,
         Sequence = command.Sequence,
         RestoredInode = place.AsideInode ?? throw Deleted(),
         IsNew = place.ContentInode is null,
         Layout = layout,
+        Warning = warning,
     };
 
     /// <summary>Carries out the part of a command that concerns the two contents, and says which is in place.</summary>
@@ -162,6 +163,7 @@ internal sealed class ContentSwap(ISwapPlace place, RestoreCommand command)
         Content = Content,
         Identity = place.Identity,
         AsidePath = IsStaged && IsAsideNeeded ? place.Aside : "",
+        Warning = IsStaged ? place.Journal!.Warning : "",
     };
 
     private NodeStreamException Deleted() => new($"{place.Aside} has been deleted");

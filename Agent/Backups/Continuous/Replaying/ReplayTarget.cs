@@ -11,6 +11,7 @@ namespace SwarmOrleans.Agent.Backups;
 /// <param name="NeedsLibraries">Some record is an extension's.</param>
 internal sealed record ReplayTarget(WalRecord? LastRecord, bool NeedsLibraries)
 {
+    // An interrupted DROP DATABASE must not block the restores of other databases, so an older one is a warning.
     private static readonly TimeSpan MaxDropTime = TimeSpan.FromMinutes(10);
 
     /// <summary>If a DROP DATABASE may be under way at the target, the last point before it. Otherwise empty.</summary>

@@ -20,6 +20,9 @@ internal sealed class WalReplayer(PostgresTools tools, BackupCommand command, IR
     private readonly BackupSnapshot _point = command.Items[0].Snapshot;
     private readonly string _wal = Path.Combine(directory, "wal");
 
+    /// <summary>After the run: what is wrong with the content; empty for nothing.</summary>
+    public string Warning { get; private set; } = "";
+
     private WalReplay Replay => _point.Replay;
 
     private WalSpan Base => Replay.Base.Wal;
@@ -198,8 +201,14 @@ internal sealed class WalReplayer(PostgresTools tools, BackupCommand command, IR
         {
             Directory = data,
             User = Base.Server.Owner,
-            Variables = [$"PGUSER={server.Role}", "PGPORT=5432", $"EARLIER_POINT={target.EarlierPoint}"],
+            Variables = ["PGPORT=5432", $"EARLIER_POINT={target.EarlierPoint}"],
         };
-        return tools.RunAsync(run, container => container.RequireSuccessAsync(cancellationToken), cancellationToken);
+        return tools.RunAsync(run, FinishAsync, cancellationToken);
+
+        async Task FinishAsync(IsolatedContainer container)
+        {
+            await container.RequireSuccessAsync(cancellationToken);
+            Warning = await container.LastOutputLineAsync(cancellationToken);
+        }
     }
 }

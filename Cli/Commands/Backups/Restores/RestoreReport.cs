@@ -52,6 +52,10 @@ internal static class RestoreReport
         {
             var state = row.Progress is null ? BackupListing.ProgressOf(row) : ContentOf(row);
             output.WriteLine($"{(LocalMounts.IsBind(row.Volume) ? "Bind mount" : "Volume")} {row.Volume}: {state}.");
+            if (row.Progress is { Content: RestoreContent.Restored, Warning: { Length: > 0 } warning })
+            {
+                output.WriteLine($"Warning: {row.Volume}: {warning}.");
+            }
         }
 
         if (rows[0] is not { Progress.Outcome: Outcome.Succeeded, Plan: { } plan })
@@ -189,6 +193,7 @@ internal static class RestoreReport
             { Content: RestoreContent.Former, Outcome: Outcome.Succeeded } =>
                 $"read-only and present {place}, so it is kept",
             { Content: RestoreContent.Former, SourceNodeName.Length: > 0 } => $"unchanged on {progress.SourceNodeName}",
+            { Content: RestoreContent.Former, ReplacesData: false } => $"unchanged {place}",
             { Content: RestoreContent.Former } => $"its former content is in place {place}",
             { UndoesId.Length: > 0 } => $"swapped back {place}",
             { Source: Source.Upgrade } => $"upgraded {place}",

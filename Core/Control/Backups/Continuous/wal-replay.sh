@@ -2,7 +2,7 @@
 # Usage: PROGRAMS DATA_DIRECTORY --SETTING=VALUE...
 # Replays pg_wal up to the target in the settings, promotes the server, and shuts it down. PostgreSQL 13 and later fail
 # unless they reach the target. The server's own configuration is not read: it may name files of its task, archive WAL
-# or start jobs.
+# or start jobs. Standard output is a warning for the user.
 programs=$1
 data=$2
 shift 2
@@ -22,23 +22,31 @@ server=$!
 while kill -0 $server 2> /dev/null && ! grep -q '^ready' postmaster.pid 2> /dev/null; do
   sleep 0.1 2> /dev/null || sleep 1
 done
-# DROP DATABASE makes its database invalid before it commits.
-invalid=
-if [ -n "$EARLIER_POINT" ]; then
-  invalid=$("$programs/psql" -XAtw -h /dev/shm -d template1 \
-    -c 'select min(datname) from pg_database where datconnlimit = -2') || true
-fi
 kill -INT $server 2> /dev/null || true
 wait $server
 if [ -e recovery.signal ]; then
   echo 'error: the server has not reached its recovery target' >&2
   exit 1
 fi
-if [ -n "$invalid" ]; then
+
+# DROP DATABASE makes its database invalid before it commits. Single-user mode needs no role, and opens a database that
+# allows no connections.
+answer=
+for database in template0 template1 postgres; do
+  answer=$(echo "select concat('<', string_agg(datname, ', '), '>') from pg_database where datconnlimit = -2" |
+    "$programs/postgres" --single -D "$data" "$@" --config_file=/dev/shm/empty.conf --hba_file=/dev/shm/hba.conf \
+      --ident_file=/dev/shm/empty.conf --fsync=off $database 2> /dev/null | grep -a ' = "<.*>"') && break
+done
+invalid=${answer#*<}
+invalid=${invalid%>*}
+if [ -z "$answer" ]; then
+  echo 'whether it has a half-dropped database could not be checked'
+elif [ -n "$invalid" ] && [ -n "$EARLIER_POINT" ]; then
   echo "error: DROP DATABASE $invalid had begun by then; --backup and --from-backup accept $EARLIER_POINT" >&2
   exit 1
+elif [ -n "$invalid" ]; then
+  echo "DROP DATABASE $invalid had begun by then, so it cannot be opened; only an earlier backup or time has it"
 fi
-
 grep -av "^wal_keep_size = '1048576kB'" postgresql.auto.conf.kept > /dev/shm/auto.conf || [ $? = 1 ]
 cat /dev/shm/auto.conf > postgresql.auto.conf.kept
 mv postgresql.auto.conf.kept postgresql.auto.conf

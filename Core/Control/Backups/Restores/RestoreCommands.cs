@@ -71,6 +71,7 @@ public static class RestoreCommands
         var progress = next.Progress;
         progress.IsStepDone = true;
         progress.RevertError = "";
+        progress.Warning = reply.Warning.Length > 0 ? reply.Warning : progress.Warning;
         UpgradeCommands.Complete(next.Plan?.Upgrade, reply);
         if (progress.Step is Step.Installing or Step.Reverting)
         {

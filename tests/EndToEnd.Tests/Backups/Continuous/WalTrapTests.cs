@@ -72,6 +72,7 @@ public sealed class WalTrapTests : ContinuousLabTest
     {
         await OpenAsync(new LabOptions { Hosts = 1 });
         await SqlAsync("create database other", @"\connect other", "create table kept as select 42");
+        await SqlAsync("alter database template1 allow_connections false");
         await WriteAsync(3);
 
         // The statement waits for a checkpoint.
@@ -90,6 +91,21 @@ public sealed class WalTrapTests : ContinuousLabTest
         await CtlAsync($"backup restore shop --force --backup {failure.Split(" accept ")[1].Split(' ')[0]}");
         await AssertRowsAsync(3);
         Assert.Equal("42", await SqlAsync(@"\connect other", "table kept"));
+    }
+
+    [Fact]
+    public async Task HalfDroppedDatabase_IsNamed_AndTheOthersAreRestored()
+    {
+        await OpenAsync(new LabOptions { Hosts = 1 });
+        await SqlAsync("create database other", "update pg_database set datconnlimit = -2 where datname = 'other'");
+        await WriteAsync(3);
+        var before = Now();
+        await WriteAsync(1);
+
+        var output = await RunAsync(Server, $"swarmctl backup restore shop --before {before} --force");
+
+        Assert.Contains("DROP DATABASE other had begun by then, so it cannot be opened", output);
+        await AssertRowsAsync(3);
     }
 
     [Fact]
