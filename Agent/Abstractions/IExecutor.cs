@@ -118,6 +118,11 @@ public interface ITaskController : IAsyncDisposable
     /// <exception cref="TaskException">There is nothing to read.</exception>
     IAsyncEnumerable<LogMessage> ReadLogsAsync(LogSubscriptionOptions options, CancellationToken cancellationToken) => AsyncEnumerable.Empty<LogMessage>();
 
+    /// <summary>Its health checks, and its processes if asked. It may be called at any time.</summary>
+    /// <exception cref="TaskException">Its runtime does not answer.</exception>
+    Task<TaskInspection> InspectAsync(bool listsProcesses, CancellationToken cancellationToken) =>
+        throw new TaskException("this task cannot be inspected");
+
     /// <summary>Opens a session in the task. Like reading logs, it may be called at any time. For a one-off task's command, the task is prepared but not started.</summary>
     /// <exception cref="TaskException">The session cannot be opened.</exception>
     Task<IExecChannel> OpenAsync(ExecRequest request, CancellationToken cancellationToken) => throw new TaskException("this task does not support sessions");

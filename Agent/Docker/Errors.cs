@@ -39,7 +39,7 @@ internal static class Errors
 
     private static bool IsTemporary(HttpStatusCode status) => status is HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests;
 
-    private static string Message(DockerApiException e)
+    public static string Message(DockerApiException e)
     {
         try
         {

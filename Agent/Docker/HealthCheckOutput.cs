@@ -16,7 +16,7 @@ internal static partial class HealthCheckOutput
     /// <summary>The end of the text, on one line, without colours and control characters.</summary>
     public static string EndOf(string text)
     {
-        var line = Gaps().Replace(EscapeSequences().Replace(text, ""), " ").Trim();
+        var line = Gaps().Replace(WithoutColours(text), " ").Trim();
         var bytes = Encoding.UTF8.GetBytes(line);
         var start = Math.Max(0, bytes.Length - MaxBytes);
         while (start < bytes.Length && IsContinuation(bytes[start]))
@@ -26,6 +26,8 @@ internal static partial class HealthCheckOutput
 
         return Encoding.UTF8.GetString(bytes.AsSpan(start));
     }
+
+    public static string WithoutColours(string text) => EscapeSequences().Replace(text, "");
 
     private static bool IsContinuation(byte value) => (value & 0xC0) == 0x80;
 

@@ -44,7 +44,8 @@ internal static class SocketOwners
         }
     }
 
-    private static HashSet<int> FamilyOf(int processId)
+    /// <summary>A process, its descendants and its session.</summary>
+    public static HashSet<int> FamilyOf(int processId)
     {
         var processes = Directory.EnumerateDirectories("/proc").Select(Describe).OfType<ProcessRow>().ToList();
         var children = processes.ToLookup(process => process.Parent, process => process.Id);

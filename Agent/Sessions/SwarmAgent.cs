@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Agent.Exec;
+using SwarmOrleans.Agent.Lifecycle;
 using SwarmOrleans.Agent.Monitoring;
 using SwarmOrleans.Agent.Secrets;
 using SwarmOrleans.Agent.Tasks;
@@ -82,6 +83,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
         options.Usage?.MeasureDisk = options.Conditions is { } monitor ? monitor.MeasureFullestDisk : null;
         var sampling = options.Usage?.RunAsync(worker.ServiceTasks, stopLoops.Token) ?? Task.CompletedTask;
         var watching = options.Conditions?.RunAsync(worker.ServiceTasks, stopLoops.Token) ?? Task.CompletedTask;
+        var inspections = new InspectionServer(worker.ControllerOf, options.DisablesExec, options.TimeProvider);
+        options.StreamHandlers[NodeCapabilities.LiveTasks.Name] = inspections.ServeAsync;
         if (!options.DisablesExec)
         {
             options.StreamHandlers[ExecSession.Protocol] = (stream, stop) =>

@@ -52,6 +52,9 @@ internal sealed partial class TaskRunner
     /// <summary>The controller of a task that is prepared and has not ended; otherwise null.</summary>
     public ITaskController? LiveController => Status.State is >= TaskState.Ready and <= TaskState.Running ? _controller : null;
 
+    /// <summary>Also that of an ended task, whose container may still exist.</summary>
+    public ITaskController? CurrentController => _controller;
+
     /// <summary>
     /// A new session lacks the task, and nobody has asked for its removal. The managers may have been restored from a
     /// backup, so its anonymous volumes stay.

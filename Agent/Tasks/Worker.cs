@@ -185,6 +185,15 @@ internal sealed class Worker(IExecutor executor, ITaskDatabase database, TaskInp
         }
     }
 
+    /// <summary>Null unless this agent has begun to run the task.</summary>
+    public ITaskController? ControllerOf(string taskId)
+    {
+        lock (_lock)
+        {
+            return _runners.GetValueOrDefault(taskId)?.CurrentController;
+        }
+    }
+
     /// <summary>Stops following the tasks, and waits for removals that are under way: nobody would know of those tasks later.</summary>
     /// <param name="stopTasks">True to stop the tasks too; else they go on and are adopted later.</param>
     /// <param name="cancellationToken">Gives up waiting for tasks to stop.</param>

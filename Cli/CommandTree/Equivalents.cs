@@ -6,7 +6,7 @@ namespace SwarmOrleans.Cli.CommandTree;
 internal static class Equivalents
 {
     /// <param name="root">The command tree.</param>
-    /// <param name="typed">Such as "swarmctl compose top".</param>
+    /// <param name="typed">Such as "swarmctl compose attach".</param>
     public static string? AdviceFor(Command root, string typed)
     {
         var words = typed.Split(' ')[1..];
@@ -20,7 +20,6 @@ internal static class Equivalents
 
     private static string? CommandFor(Command root, string[] words) => words switch
     {
-        ["top"] or ["compose", "top"] => "compose exec SERVICE ps",
         ["attach"] or ["compose", "attach"] => "compose logs --follow SERVICE",
         ["images" or "volumes" or "nodes" or "services" or "networks"] => $"{words[0][..^1]} ls",
         ["compose", "images" or "volumes"] => $"{words[1][..^1]} ls",

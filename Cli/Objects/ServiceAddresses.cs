@@ -10,23 +10,12 @@ internal sealed class ServiceAddresses(IngressSpec? proxy, bool isServed)
 {
     public const string Header = "URL or ports";
 
-    private const uint HttpPort = 80;
-    private const uint HttpsPort = 443;
-
     public static async Task<ServiceAddresses> ReadAsync(
         CallInvoker manager, IEnumerable<Service> services, CancellationToken cancellationToken)
     {
         var isRouted = services.Any(service => service.Spec.Routes.Count > 0);
         var proxy = isRouted ? await FindProxyAsync(new Client(manager), cancellationToken) : null;
         return new ServiceAddresses(proxy, isServed: proxy?.Enabled != false);
-    }
-
-    public static string UrlOf(ServiceRoute route, IngressSpec? proxy)
-    {
-        var scheme = route.PlainHttp ? "http" : "https";
-        var port = (route.PlainHttp ? proxy?.HttpPort : proxy?.HttpsPort) ?? 0;
-        var isDefault = port == 0 || port == (route.PlainHttp ? HttpPort : HttpsPort);
-        return $"{scheme}://{route.Host}{(isDefault ? "" : $":{port}")}{route.Path}";
     }
 
     /// <summary>Null if the user may not read the proxy's settings.</summary>
@@ -45,7 +34,7 @@ internal sealed class ServiceAddresses(IngressSpec? proxy, bool isServed)
     public string Of(Service service, IEnumerable<PortConfig> ports)
     {
         var urls = service.Spec.Routes.Where(route => route.IsForwarded)
-            .Select(route => UrlOf(route, proxy) + (isServed ? "" : " (ingress is off)"));
+            .Select(route => RouteUrls.Of(route, proxy) + (isServed ? "" : " (ingress is off)"));
         var onHost = ports.Where(
             port => port is { PublishMode: PortConfig.Types.PublishMode.Host, PublishedPort: > 0 });
         string[] all = [.. urls, DockerText.PublishedPorts(ports), DockerText.TaskPorts(onHost)];

@@ -22,6 +22,8 @@ internal sealed class SwarmClients(CallInvoker invoker)
 
     public Usages.UsagesClient Usages { get; } = new(invoker);
 
+    public LiveTasks.LiveTasksClient LiveTasks { get; } = new(invoker);
+
     public Logs.LogsClient Logs { get; } = new(invoker);
 
     public Contracts.Problems.ProblemsClient Problems { get; } = new(invoker);

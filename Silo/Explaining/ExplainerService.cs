@@ -8,11 +8,22 @@ using ExplainerRpc = SwarmOrleans.Contracts.Explainer;
 namespace SwarmOrleans.Silo.Explaining;
 
 /// <summary>Explanations and plans over gRPC.</summary>
-public sealed class ExplainerService(Explanations explanations, ServicePlanner planner) : ExplainerRpc.ExplainerBase
+public sealed class ExplainerService(
+    Explanations explanations, ServicePlanner planner, LiveTasks.LiveTasksBase? live = null)
+    : ExplainerRpc.ExplainerBase
 {
     /// <inheritdoc />
-    public override Task<TaskExplanation> ExplainTask(ExplainTaskRequest request, ServerCallContext context) =>
-        UseCaseErrors.AnswerAsync(() => explanations.ExplainTaskAsync(request.TaskId, request.Limit, context.CancellationToken));
+    public override async Task<TaskExplanation> ExplainTask(ExplainTaskRequest request, ServerCallContext context)
+    {
+        var explanation = await UseCaseErrors.AnswerAsync(
+            () => explanations.ExplainTaskAsync(request.TaskId, request.Limit, context.CancellationToken));
+        if (request.IncludeLive && live is not null)
+        {
+            explanation.Live = await live.GetLiveTask(new LiveTaskRequest { TaskId = request.TaskId }, context);
+        }
+
+        return explanation;
+    }
 
     /// <inheritdoc />
     public override Task<ServiceExplanation> ExplainService(ExplainServiceRequest request, ServerCallContext context) =>

@@ -9,3 +9,11 @@ public interface ITaskGrain : IGrainWithStringKey
     [Orleans.Concurrency.AlwaysInterleave]
     Task<string?> RouteAsync();
 }
+
+/// <summary>The live view of a task. The key is the task's ID.</summary>
+internal interface ILiveTaskGrain : IGrainWithStringKey
+{
+    /// <summary>An encoded <c>LiveTask</c>; null if the silo's replica does not have the task.</summary>
+    [Orleans.Concurrency.AlwaysInterleave]
+    Task<byte[]?> GetLiveAsync();
+}

@@ -5,6 +5,7 @@ using SwarmOrleans.Control.Nodes;
 using SwarmOrleans.Csi;
 using SwarmOrleans.Raft.Transport;
 using SwarmOrleans.Silo.Features;
+using SwarmOrleans.Silo.Grains;
 using SwarmOrleans.Silo.Group;
 using SwarmOrleans.Silo.History;
 using SwarmOrleans.Store;
@@ -34,7 +35,10 @@ internal static class HostServices
             s.Get<PeerConnections>(),
             s.Get<SiloLink>(),
             s.Get<ManagerHistory>(),
-            s.Get<RetirementRunner>));
+            s.Get<RetirementRunner>)
+        {
+            Inspector = s.Get<ITaskInspector>,
+        });
         services.AddSingleton<ISiloGrains>(s => s.Get<SiloHost>());
     }
 }

@@ -136,6 +136,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         services.AddControlApi();
         services.AddDeployments();
         services.AddLifecycle();
+        services.AddLiveTasks();
         services.AddReleases();
         services.AddExplanations();
         services.AddHistory();

@@ -49,6 +49,9 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options,
     private RunningSilo? _silo;
     private volatile IClusterClient? _client;
 
+    /// <summary>Gives the task grains their way to agents; null for a silo without agents.</summary>
+    public Func<ITaskInspector>? Inspector { get; init; }
+
     /// <summary>Calls to grains; null while the silo is down.</summary>
     public IGrainFactory? Grains => _silo?.Host.Services.GetService<IGrainFactory>();
 
@@ -92,7 +95,8 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options,
         ISwarmStore store,
         TimeProvider time,
         ManagerHistory history,
-        RetirementRunner? retirements = null)
+        RetirementRunner? retirements = null,
+        ITaskInspector? inspector = null)
     {
         silo.AddSampleStorage(time);
         var services = silo.Services.AddSingleton(store);
@@ -102,6 +106,10 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options,
         services.AddPlacementDirector<OnManager, OnManagerDirector>();
         services.AddSingleton(new NodeRunner(store, time, retirements));
         services.AddSingleton(new TaskRouter(store));
+        if (inspector is not null)
+        {
+            services.AddSingleton(inspector);
+        }
     }
 
     private async Task RunOnceAsync(CancellationToken cancellationToken)
@@ -204,7 +212,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options,
             _link.AddTo(silo.Services);
             silo.ConfigureEndpoints(endPoint.Address, endPoint.Port, gatewayPort: 0, listenOnAnyHostAddress: false);
             silo.Services.AddSingleton<IMembershipTable>(new StoreMembershipTable(store));
-            AddGrains(silo, store, options.TimeProvider, _history, retirements?.Invoke());
+            AddGrains(silo, store, options.TimeProvider, _history, retirements?.Invoke(), Inspector?.Invoke());
             silo.Configure<SiloConnectionOptions>(o => o.ConfigureSiloOutboundConnection(c => c.UseSwarmTls(options.Security, peers, cut)));
             ConfigureTimes(silo);
 

@@ -264,6 +264,18 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
         return await ContainerChannels.OpenAsync(engine.Client, id, request, cancellationToken);
     }
 
+    public async Task<TaskInspection> InspectAsync(bool listsProcesses, CancellationToken cancellationToken)
+    {
+        var container = await InspectAsync(cancellationToken);
+        var inspection = ContainerInspection.Of(container);
+        if (listsProcesses && inspection.IsRunning)
+        {
+            await inspection.AddProcessesAsync(_containers, container!.ID, cancellationToken);
+        }
+
+        return inspection;
+    }
+
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     private Task NetworksReadyAsync(CancellationToken cancellationToken) => overlay?.ReadyAsync(cancellationToken) ?? Task.CompletedTask;

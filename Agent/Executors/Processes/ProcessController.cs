@@ -1,6 +1,7 @@
 using System.Globalization;
 using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Agent.Exec;
+using SwarmOrleans.Agent.Lifecycle;
 using SwarmOrleans.Agent.Linux;
 using SwarmOrleans.Agent.Routes;
 using SwarmOrleans.Agent.Secrets;
@@ -189,6 +190,22 @@ internal sealed class ProcessController(
     {
         _secretVariables = await files.ReadVariablesAsync(cancellationToken);
         return await new ProcessChannels(_spec, CommandOf, _sessions, time).OpenAsync(request, cancellationToken);
+    }
+
+    public async Task<TaskInspection> InspectAsync(bool listsProcesses, CancellationToken cancellationToken)
+    {
+        if (_files.ProcessId is not { } processId || _files.ExitCode is not null || !_files.IsShimAlive)
+        {
+            return new TaskInspection();
+        }
+
+        var inspection = new TaskInspection { IsRunning = true };
+        if (listsProcesses)
+        {
+            await ProcessTable.AddFamilyAsync(inspection, processId, cancellationToken);
+        }
+
+        return inspection;
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

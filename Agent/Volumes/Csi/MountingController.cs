@@ -72,6 +72,9 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
 
     public Task<IExecChannel> OpenAsync(ExecRequest request, CancellationToken cancellationToken) => inner.OpenAsync(request, cancellationToken);
 
+    public Task<TaskInspection> InspectAsync(bool listsProcesses, CancellationToken cancellationToken) =>
+        inner.InspectAsync(listsProcesses, cancellationToken);
+
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 
     private async Task MountAllAsync(CancellationToken cancellationToken)

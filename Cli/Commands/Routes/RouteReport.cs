@@ -18,7 +18,7 @@ internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
     public static string Line(RouteStatus status, IngressSpec? proxy)
     {
         var route = status.Route;
-        var url = ServiceAddresses.UrlOf(route, proxy);
+        var url = RouteUrls.Of(route, proxy);
         var certificate = status.Certificate is null ? "" : $" ({StateOf(status.Certificate)})";
         var destination = route.IsForwarded ? $"Route to {status.ServiceName}" : $"Redirect to {route.Redirect}";
         return $"{destination}: {url}{certificate}";
@@ -81,7 +81,7 @@ internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
 
             var proxy = await ServiceAddresses.FindProxyAsync(client, cancellationToken);
             var served = list.Routes.Where(status => status.ServiceId == service.Id && IsServed(status));
-            return [.. served.Select(status => ServiceAddresses.UrlOf(status.Route, proxy))];
+            return [.. served.Select(status => RouteUrls.Of(status.Route, proxy))];
         }
         catch (RpcException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Grpc.Core;
+using SwarmOrleans.Cli.Commands.Lifecycle;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
@@ -16,7 +17,7 @@ internal static class ExplainCommands
     {
         var id = new Argument<string>("TASK");
         var limit = new Option<string>("--nodes") { Description = "number of nodes to show, at most 1000, best candidates first", DefaultValueFactory = _ => "20" };
-        var command = new Command("explain", "Explain why a task is not running, per node and placement rule") { id, limit };
+        var command = new Command("explain", "Show why a task does not run, or its health checks and processes") { id, limit };
         command.SetAction(async (result, cancellationToken) =>
         {
             var maximum = Quantities.Whole("--nodes", result.GetValue(limit)!);
@@ -26,7 +27,7 @@ internal static class ExplainCommands
             }
 
             var task = await Lookup.TaskAsync(globals.Client(result), result.GetValue(id)!, cancellationToken);
-            var request = new ExplainTaskRequest { TaskId = task.Id, Limit = (uint)maximum };
+            var request = new ExplainTaskRequest { TaskId = task.Id, Limit = (uint)maximum, IncludeLive = true };
             var explanation = await globals.ExplainerClient(result).ExplainTaskAsync(request, cancellationToken: cancellationToken);
             if (globals.IsJson(result))
             {
@@ -83,6 +84,11 @@ internal static class ExplainCommands
         if (explanation.Placement is { } placement)
         {
             Write(globals.Output, placement, showsIds);
+        }
+
+        if (explanation.Live is { } live)
+        {
+            LiveTaskReport.Write(globals.Output, live);
         }
     }
 

@@ -147,6 +147,9 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Annotations?.Labels.ContainsKey(SettingLabelPrefix + "judge-requests") == true,
     };
 
+    /// <summary>The agent inspects a task for its grain, which managers can host. It also names the stream.</summary>
+    public static NodeCapability LiveTasks { get; } = new("live-tasks", "live views of tasks");
+
     /// <summary>Managers and proxies serve an outdated task under the routes of its own version.</summary>
     public static NodeCapability EarlierRoutes { get; } = new("earlier-routes", "the routes of outdated tasks");
 
@@ -310,6 +313,7 @@ public static class NodeCapabilities
         RouteAuthentication,
         EdgeOptions,
         RequestVerdicts,
+        LiveTasks,
         EarlierRoutes,
         Readiness,
         Environments,

@@ -25,6 +25,7 @@ public static class RpcOperations
         (Operation.Read, Ours + "Histories", "ListServiceEvents"),
         (Operation.Read, Ours + "Images", "ListImages ListLayers"),
         (Operation.Read, Ours + "IngressControl", "GetIngress ListRoutes ListProxies"),
+        (Operation.Read, Ours + "LiveTasks", "GetLiveTask"),
         (Operation.Read, Ours + "LocalVolumeControl", "ListLocalVolumes GetVolumeOperation"),
         (Operation.Read, Ours + "Notifications", "ListChannels"),
         (Operation.Read, Ours + "Problems", "ListProblems"),
@@ -61,6 +62,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "VariableControl", "ListVariables UpdateVariables"),
 
         (Operation.Exec, Ours + "TaskExec", "Exec Run Copy PortForward"),
+        (Operation.Exec, Ours + "LiveTasks", "ListTaskProcesses"),
         (Operation.Exec, Ours + "LocalVolumeControl", "BackupLocalVolume RestoreLocalVolume"),
 
         // A watch can select the cluster object, which holds the join tokens.

@@ -15,16 +15,28 @@ public static class SessionAccess
         UserCall.Current?.Record.Target = target.KindAndName();
         if (UserCall.Deployer is { } deployer)
         {
-            var specs = new DeployerSpecs(view, new DeployerScope(view, deployer.Stacks).RequireOwned(target));
-            if (target is Service service)
-            {
-                specs.Check(service.Spec);
-            }
-
-            specs.Check(target as SwarmTask ?? new SwarmTask { Spec = ((Service)target).Spec.Task });
+            RequireMayEnter(view, deployer, target);
         }
 
         return UserCall.RecordStartAsync(target.KindAndName(), AuditRecords.DetailOf(request, null));
+    }
+
+    /// <summary>Why the user may not exec in the task; null if they may.</summary>
+    public static string? Denial(StoreView view, Caller user, SwarmTask task)
+    {
+        try
+        {
+            if (user.Role == CallerRole.Deployer)
+            {
+                RequireMayEnter(view, user, task);
+            }
+
+            return AccessPolicy.Denial(user, Operation.Exec);
+        }
+        catch (UseCaseException e)
+        {
+            return e.Message;
+        }
     }
 
     /// <summary>Running a spec of one's own is a change, and one of the deployed service if there is one.</summary>
@@ -46,5 +58,16 @@ public static class SessionAccess
         {
             new DeployerScope(view, deployer.Stacks).RequireOwned(deployed);
         }
+    }
+
+    private static void RequireMayEnter(StoreView view, Caller deployer, IStoreObject target)
+    {
+        var specs = new DeployerSpecs(view, new DeployerScope(view, deployer.Stacks).RequireOwned(target));
+        if (target is Service service)
+        {
+            specs.Check(service.Spec);
+        }
+
+        specs.Check(target as SwarmTask ?? new SwarmTask { Spec = ((Service)target).Spec.Task });
     }
 }

@@ -23,6 +23,7 @@ public static class RoleTable
         ["docker.swarmkit.v1.Watch/"] = Callers.Manager,
         ["docker.swarmkit.v1.Logs/"] = Callers.Manager,
         ["swarmorleans.v1.Assessments/"] = Callers.Manager,
+        ["swarmorleans.v1.LiveTasks/"] = Callers.Manager,
         ["swarmorleans.v1.Explainer/"] = Callers.Manager,
         ["swarmorleans.v1.Stacks/"] = Callers.Manager,
         ["swarmorleans.v1.ReleaseControl/"] = Callers.Manager,

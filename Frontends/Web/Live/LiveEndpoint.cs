@@ -14,6 +14,7 @@ internal sealed class LiveEndpoint(LivePages pages, Sessions sessions, ISwarmSto
     {
         var user = AuthenticationMiddleware.UserOf(context);
         var request = new PageRequest("/" + context.Request.RouteValues["path"], context.Request.QueryString.ToString(), user.IsOperator, user.Stacks);
+        request = request with { MayExec = user.Caller.May(Operation.Exec) };
         return LiveSocket.ServeAsync(context, (socket, cancellationToken) => SendAsync(socket, request, user, cancellationToken));
     });
 

@@ -5,7 +5,11 @@ namespace SwarmOrleans.Web.Pages;
 /// <param name="Query">With its question mark, or empty.</param>
 /// <param name="IsOperator">Whether it offers to change the swarm.</param>
 /// <param name="Stacks">The stacks that it is limited to, separated by spaces; null for the whole swarm.</param>
-internal sealed record PageRequest(string Path, string Query, bool IsOperator, string? Stacks);
+internal sealed record PageRequest(string Path, string Query, bool IsOperator, string? Stacks)
+{
+    /// <summary>Viewers who may see processes share no page with those who may not.</summary>
+    public bool MayExec { get; init; }
+}
 
 /// <summary>A page's title, component and parameters.</summary>
 /// <param name="Title">Of the window.</param>

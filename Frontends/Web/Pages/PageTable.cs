@@ -53,7 +53,8 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, ChartSour
             ["services", var id] when ServiceView.Of(view, id, now) is { } service =>
                 await OfServiceAsync(service, request, cancellationToken),
             ["nodes", var id] when NodeView.Of(view, id, leader) is { } node => await OfNodeAsync(node, request, cancellationToken),
-            ["tasks", var id] when view.Find<SwarmTask>(id) is { } task => OfTask(view, task, now, await charts.OfTaskAsync(id)),
+            ["tasks", var id] when view.Find<SwarmTask>(id) is { } task =>
+                await WithLiveAsync(OfTask(view, task, now, await charts.OfTaskAsync(id)), task, cancellationToken),
             ["search"] => new PageContent("Search", typeof(SearchPage), new() { ["Results"] = SearchResults.Of(view, Parameter(request, "q")) }) { IsLive = false },
             ["routes"] => await OfRoutesAsync(view, cancellationToken),
             ["routes", var host] => await OfRouteAsync(view, host, request, cancellationToken),
@@ -203,6 +204,13 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, ChartSour
     }
 
     private static string Parameter(PageRequest request, string name) => QueryHelpers.ParseQuery(request.Query).GetValueOrDefault(name).ToString();
+
+    private async Task<PageContent> WithLiveAsync(PageContent page, SwarmTask task, CancellationToken cancellationToken)
+    {
+        var live = await LiveTaskSource.ReadAsync(swarm, task, cancellationToken);
+        page.Parameters["Live"] = live;
+        return live.Inspection is { IsRunning: true } ? page with { RefreshAfter = LiveTaskSource.Period } : page;
+    }
 
     private static PageContent OfTask(StoreView view, SwarmTask task, DateTimeOffset now, ChartSet usage)
     {

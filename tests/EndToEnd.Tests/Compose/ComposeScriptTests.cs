@@ -51,6 +51,7 @@ public sealed class ComposeScriptTests(SharedLab shared) : SharedLabTest(shared)
             $"cd release; RELEASE=2 {Up}; swarmctl compose exec -T app sh -c 'echo is $RELEASE' </dev/null");
 
         Assert.EndsWith("is 2\n", answer);
+        Assert.Matches(@"release_app\.1 .* sleep 9999\n", await Client.ShellAsync("swarmctl compose -p release top"));
         Assert.Contains("release_init has failed", await Client.ShellFailsAsync($"cd release; RELEASE=3 {Up}"));
     }
 

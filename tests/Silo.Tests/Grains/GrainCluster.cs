@@ -3,6 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 using Orleans;
 using Orleans.Runtime;
 using Orleans.TestingHost;
+using SwarmOrleans.Silo.Grains;
 using SwarmOrleans.Silo.History;
 using SwarmOrleans.Silo.Hosting;
 using SwarmOrleans.Store;
@@ -30,12 +31,13 @@ public sealed class GrainCluster : IAsyncDisposable
     /// <summary>The first silo's calls, which activate beside it.</summary>
     public IGrainFactory Grains => GrainsOf(0);
 
-    public static async Task<GrainCluster> StartAsync(short silos, ISwarmStore store, TimeProvider time)
+    public static async Task<GrainCluster> StartAsync(
+        short silos, ISwarmStore store, TimeProvider time, ITaskInspector? inspector = null)
     {
         var builder = new InProcessTestClusterBuilder(silos);
         builder.ConfigureSilo((_, silo) =>
         {
-            SiloHost.AddGrains(silo, store, time, new ManagerHistory(store, time));
+            SiloHost.AddGrains(silo, store, time, new ManagerHistory(store, time), inspector: inspector);
             foreach (var clock in OrleansClocks)
             {
                 silo.Services.AddKeyedSingleton(clock, TimeProvider.System);

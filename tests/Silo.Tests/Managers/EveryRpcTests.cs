@@ -104,6 +104,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
     private static bool IsForDeployers(MethodDescriptor method) => (method.Service.Name, method.Name) switch
     {
         ("ServiceLifecycle" or "Problems" or "Assessments", _) or ("ReleaseControl", "GetRelease") => true,
+        ("LiveTasks", _) => true,
         ("SwarmHistory", var name) => name is "ListEvents" or "FollowEvents" or "ListMinutes",
         ("Control", var name) when ((string[])["Service", "Task", "Network", "Secret", "Config"]).Any(name.Contains) => true,
         ("Control", "GetNode" or "ListNodes" or "GetCluster" or "ListClusters" or "GetVolume" or "ListVolumes") => true,
@@ -119,6 +120,7 @@ public sealed class EveryRpcTests(RealManager manager) : IClassFixture<RealManag
         ("SwarmHistory", "DeleteSavedLogs") or (_, "TryTelemetry") => CallerRole.Operator,
         ("SwarmHistory", not "ReportHistoryNote") => CallerRole.ReadOnly,
         ("Assessments", _) => CallerRole.ReadOnly,
+        ("LiveTasks", var name) => name == "GetLiveTask" ? CallerRole.ReadOnly : CallerRole.Operator,
         ("NodeMaintenance", not "SetSshDestination") => CallerRole.Operator,
         ("TaskExec" or "SeededVolumes" or "TrafficControl" or "VariableControl", _) => CallerRole.Operator,
         ("BackupControl", "ListBackups" or "GetVolumeRestore") => CallerRole.ReadOnly,

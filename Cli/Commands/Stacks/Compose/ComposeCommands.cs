@@ -30,6 +30,7 @@ internal static class ComposeCommands
             new ComposeScaleCommand(globals, input).Create(),
             new ComposeRemoveCommand(globals, input).Create(),
             new ComposeTasksCommand(globals, input).Create(),
+            new ComposeTopCommand(globals, input).Create(),
             new ComposePortCommand(globals, input).Create(),
             ComposeListCommand.Create(globals),
             LogCommands.OfProject(globals, input),

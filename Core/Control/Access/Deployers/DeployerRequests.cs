@@ -56,6 +56,7 @@ public static class DeployerRequests
         ListServiceEventsRequest r => scope.ReadExisting(ObjectKind.Service, r.ServiceId),
         GetTaskRequest r => scope.Read(ObjectKind.Task, r.TaskId),
         ExplainTaskRequest r => scope.Read(ObjectKind.Task, r.TaskId),
+        LiveTaskRequest r => scope.ReadExisting(ObjectKind.Task, r.TaskId),
         GetNetworkRequest r => scope.Read(ObjectKind.Network, r.NetworkId),
         GetSecretRequest r => scope.Read(ObjectKind.Secret, r.SecretId),
         GetConfigRequest r => scope.Read(ObjectKind.Config, r.ConfigId),

@@ -15,7 +15,7 @@ public sealed class UsageErrorTests : CommandLineTest
     [InlineData("service ls --ouptut=json", "unknown flag \"--ouptut\" for \"swarmctl service ls\"; did you mean \"--output\"?")]
     [InlineData("service ls --output x", "--output: \"x\" must be one of table, json")]
     [InlineData("--socket s --version", "--version")]
-    [InlineData("compose top", "use \"swarmctl compose exec SERVICE ps\"")]
+    [InlineData("top", "use \"swarmctl compose top\"")]
     [InlineData("compose stats", "use \"swarmctl stats\"")]
     [InlineData("compose events", "use \"swarmctl events --stack NAME\"")]
     [InlineData("compose kill", "see 'swarmctl compose --help'")]
