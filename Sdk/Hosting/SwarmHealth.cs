@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using SwarmOrleans.Hosting.Client;
 using SwarmOrleans.Hosting.Commands;
 using SwarmOrleans.Hosting.Programs;
+using SwarmOrleans.Hosting.Services;
 
 namespace SwarmOrleans.Hosting;
 
@@ -44,6 +45,8 @@ internal static class SwarmHealth
         {
             builder.Services.AddSingleton<IHostedService>(
                 services => new SwarmLifetime(swarm, programs, observer, services.GetRequiredService<ResourceNotificationService>()));
+            builder.Services.AddSingleton<IHostedService>(services => ActivatorUtilities.CreateInstance<ServiceRows>(
+                services, added, client, new Swarmctl(swarm, programs), TimeProvider.System));
         }
 
         foreach (var node in swarm.Nodes)

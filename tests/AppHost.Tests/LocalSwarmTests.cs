@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+
 namespace SwarmOrleans.Tests.AppHost;
 
 /// <summary>The app host as Aspire sees it: resources that become healthy, and commands that work.</summary>
@@ -26,8 +28,35 @@ public sealed class LocalSwarmTests
         await UntilAsync(async () => (await application.ResourceCommands.ExecuteCommandAsync(swarm, "scale", scaled, cancellationToken)).Success);
         await UntilAsync(async () => (await DoAsync(application, "show-services")).Data?.Value.Contains("5/5", StringComparison.Ordinal) == true);
 
+        await UseTheServicesRowAsync(application, swarm);
+
         await application.StopAsync(cancellationToken);
         await Leftovers.AreGoneAsync(swarm.StateDirectory);
+    }
+
+    private static async Task UseTheServicesRowAsync(DistributedApplication application, SwarmResource swarm)
+    {
+        const string Row = "swarm.demo";
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        timeout.CancelAfter(TimeSpan.FromMinutes(3));
+        var stop = timeout.Token;
+        var rows = application.ResourceNotifications;
+        var shown = await rows.WaitForResourceAsync(Row, row => row.Snapshot.State?.Text == "Running", stop);
+        Assert.Contains(shown.Snapshot.Urls, url => url.Url.Contains("//demo.localhost:", StringComparison.Ordinal));
+        var model = application.Services.GetRequiredService<DistributedApplicationModel>();
+        Assert.DoesNotContain(shown.Resource, model.Resources);
+
+        var lines = application.Services.GetRequiredService<ResourceLoggerService>().WatchAsync(Row);
+        Assert.True(await lines.SelectMany(batch => batch).AnyAsync(line => line.Content.Contains(" | "), stop));
+
+        var six = new InteractionInput { Name = "replicas", InputType = InputType.Number, Value = "6" };
+        var result = await application.ResourceCommands.ExecuteCommandAsync(Row, "scale", new([six]), stop);
+        Assert.True(result.Success, result.Message);
+        await rows.WaitForResourceAsync(Row, row => row.Snapshot.Properties.Any(p => p.Value is "6/6 ready"), stop);
+
+        await CliWrap.Cli.Wrap(swarm.Swarmctl).WithArguments(["--socket", swarm.Socket, "service", "rm", "demo"])
+            .ExecuteAsync(stop);
+        await rows.WaitForResourceAsync(Row, row => row.Snapshot.IsHidden, stop);
     }
 
     private static async Task<ExecuteCommandResult> DoAsync(DistributedApplication application, string command)

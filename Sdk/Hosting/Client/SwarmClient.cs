@@ -65,6 +65,18 @@ internal sealed class SwarmClient(SwarmResource swarm) : IDisposable
     public async Task<bool?> RunsProcessesAsync(CancellationToken cancellationToken) =>
         (await AskAsync(async (manager, options) => await manager.ListNodesAsync(new ListNodesRequest(), options), cancellationToken))?.Nodes.Any(n => n.Description.RunsProcesses());
 
+    /// <summary>All services, and what is wrong with them; null while no manager answers.</summary>
+    public Task<ServiceList?> ServicesAsync(CancellationToken cancellationToken) =>
+        CallAsync(ServiceList.ReadAsync, cancellationToken);
+
+    /// <summary>Subscribes at the manager that answered last.</summary>
+    public AsyncServerStreamingCall<SubscribeLogsMessage> SubscribeLogs(
+        SubscribeLogsRequest request, CancellationToken cancellationToken)
+    {
+        var channel = ChannelTo((_contact ?? swarm.Nodes[0]).Socket);
+        return new Logs.LogsClient(channel).SubscribeLogs(request, cancellationToken: cancellationToken);
+    }
+
     /// <summary>Closes the connections.</summary>
     public void Dispose()
     {
@@ -77,8 +89,14 @@ internal sealed class SwarmClient(SwarmResource swarm) : IDisposable
         }
     }
 
+    private Task<T?> AskAsync<T>(
+        Func<ControlRpc.ControlClient, CallOptions, Task<T>> ask, CancellationToken cancellationToken)
+        where T : class? =>
+        CallAsync((channel, options) => ask(new ControlRpc.ControlClient(channel), options), cancellationToken);
+
     // The one that answered last is asked first.
-    private async Task<T?> AskAsync<T>(Func<ControlRpc.ControlClient, CallOptions, Task<T>> ask, CancellationToken cancellationToken)
+    private async Task<T?> CallAsync<T>(
+        Func<ChannelBase, CallOptions, Task<T>> ask, CancellationToken cancellationToken)
         where T : class?
     {
         foreach (var manager in swarm.Nodes.OrderBy(n => n != _contact).Where(n => File.Exists(n.Socket)))
@@ -86,7 +104,7 @@ internal sealed class SwarmClient(SwarmResource swarm) : IDisposable
             try
             {
                 var options = new CallOptions(deadline: DateTime.UtcNow + CallTimeout, cancellationToken: cancellationToken);
-                var answer = await ask(new ControlRpc.ControlClient(ChannelTo(manager.Socket)), options);
+                var answer = await ask(ChannelTo(manager.Socket), options);
                 PointTo(manager);
                 return answer;
             }

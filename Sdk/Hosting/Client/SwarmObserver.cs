@@ -29,6 +29,10 @@ internal sealed class SwarmObserver(SwarmResource swarm, SwarmClient client)
     /// <summary>All nodes are ready, and one of them leads.</summary>
     public bool IsWhole => _nodes.Values.Count(n => n.IsReady) >= swarm.Nodes.Count && _nodes.Values.Any(n => n.IsLeader);
 
+    /// <summary>How long to wait after a poll that took this long.</summary>
+    public static TimeSpan PauseAfter(TimeSpan took) =>
+        TimeSpan.FromTicks(Math.Clamp(took.Ticks * LeastPause, Period.Ticks, LongestPeriod.Ticks));
+
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(ResourceNotificationService notifications, CancellationToken cancellationToken)
     {
@@ -49,9 +53,8 @@ internal sealed class SwarmObserver(SwarmResource swarm, SwarmClient client)
                 _whole.TrySetResult();
             }
 
-            var period = TimeSpan.FromTicks(Math.Clamp(took.Ticks * LeastPause, Period.Ticks, LongestPeriod.Ticks));
             var isStarting = !Whole.IsCompleted && TimeProvider.System.GetElapsedTime(started) < LongestStart;
-            await Task.Delay(isStarting ? StartingPeriod : period, cancellationToken);
+            await Task.Delay(isStarting ? StartingPeriod : PauseAfter(took), cancellationToken);
         }
     }
 

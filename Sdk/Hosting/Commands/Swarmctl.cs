@@ -10,6 +10,21 @@ internal sealed class Swarmctl(SwarmResource swarm, SwarmPrograms programs)
     /// <returns>True and what it wrote; else false and its error.</returns>
     public async Task<(bool Succeeded, string Output)> RunAsync(IEnumerable<string> arguments, CancellationToken cancellationToken)
     {
+        var (succeeded, output, error) = await CaptureAsync(arguments, cancellationToken);
+        return (succeeded, succeeded ? output : error);
+    }
+
+    /// <summary>Runs it and shows what it wrote, warnings included.</summary>
+    public async Task<ExecuteCommandResult> ExecuteAsync(IEnumerable<string> arguments, CancellationToken cancellationToken)
+    {
+        var (succeeded, output, error) = await CaptureAsync(arguments, cancellationToken);
+        return succeeded ? Shown(output + error) : CommandResults.Failure(error);
+    }
+
+    /// <summary>Runs it, and kills it if the wait is cancelled.</summary>
+    public async Task<(bool Succeeded, string Output, string Error)> CaptureAsync(
+        IEnumerable<string> arguments, CancellationToken cancellationToken)
+    {
         var start = new ProcessStartInfo(programs.Swarmctl, ["--socket", swarm.Socket, .. arguments])
         {
             RedirectStandardOutput = true,
@@ -17,17 +32,18 @@ internal sealed class Swarmctl(SwarmResource swarm, SwarmPrograms programs)
             Environment = { ["DOTNET_ROOT"] = SwarmPrograms.DotnetRoot },
         };
         using var process = Process.Start(start)!;
-        var error = process.StandardError.ReadToEndAsync(cancellationToken);
-        var output = await process.StandardOutput.ReadToEndAsync(cancellationToken);
-        await process.WaitForExitAsync(cancellationToken);
-        return process.ExitCode == 0 ? (true, output) : (false, (await error).Trim());
-    }
-
-    /// <summary>Runs it and shows what it wrote.</summary>
-    public async Task<ExecuteCommandResult> ExecuteAsync(IEnumerable<string> arguments, CancellationToken cancellationToken)
-    {
-        var (succeeded, output) = await RunAsync(arguments, cancellationToken);
-        return succeeded ? Shown(output) : CommandResults.Failure(output);
+        try
+        {
+            var error = process.StandardError.ReadToEndAsync(cancellationToken);
+            var output = await process.StandardOutput.ReadToEndAsync(cancellationToken);
+            await process.WaitForExitAsync(cancellationToken);
+            return (process.ExitCode == 0, output, (await error).Trim());
+        }
+        catch (OperationCanceledException)
+        {
+            process.Kill();
+            throw;
+        }
     }
 
     /// <summary>A result whose text the dashboard opens at once.</summary>
