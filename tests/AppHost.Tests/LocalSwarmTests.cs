@@ -47,7 +47,7 @@ public sealed class LocalSwarmTests
         Assert.DoesNotContain(shown.Resource, model.Resources);
 
         var lines = application.Services.GetRequiredService<ResourceLoggerService>().WatchAsync(Row);
-        Assert.True(await lines.SelectMany(batch => batch).AnyAsync(line => line.Content.Contains(" | "), stop));
+        Assert.True(await lines.SelectMany(batch => batch).AnyAsync(line => line.Content.Contains("demo.1 |"), stop));
 
         var six = new InteractionInput { Name = "replicas", InputType = InputType.Number, Value = "6" };
         var result = await application.ResourceCommands.ExecuteCommandAsync(Row, "scale", new([six]), stop);

@@ -69,6 +69,11 @@ internal sealed class SwarmClient(SwarmResource swarm) : IDisposable
     public Task<ServiceList?> ServicesAsync(CancellationToken cancellationToken) =>
         CallAsync(ServiceList.ReadAsync, cancellationToken);
 
+    /// <summary>Null if there is no such task, or no manager answers.</summary>
+    public Task<SwarmTask?> TaskAsync(string id, CancellationToken cancellationToken) => AskAsync(
+        async (manager, options) => (await manager.GetTaskAsync(new() { TaskId = id }, options)).Task,
+        cancellationToken);
+
     /// <summary>Subscribes at the manager that answered last.</summary>
     public AsyncServerStreamingCall<SubscribeLogsMessage> SubscribeLogs(
         SubscribeLogsRequest request, CancellationToken cancellationToken)

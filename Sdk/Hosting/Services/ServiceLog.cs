@@ -15,11 +15,13 @@ internal sealed partial class ServiceLog(
     Func<string?> watchedId, SwarmClient client, ILogger logger, TimeProvider time)
 {
     private const int Tail = 200;
+    private const int MaxNames = 10_000;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly ShownLines _shown = new();
+    private readonly Dictionary<string, string> _names = [];
     private string? _followedId;
     private string? _lastId;
     private CancellationTokenSource? _stop;
@@ -74,7 +76,7 @@ internal sealed partial class ServiceLog(
                 await foreach (var batch in call.ResponseStream.ReadAllAsync(cancellationToken))
                 {
                     isInterrupted = false;
-                    Show(batch);
+                    await ShowAsync(batch, cancellationToken);
                 }
             }
             catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
@@ -91,7 +93,7 @@ internal sealed partial class ServiceLog(
         }
     }
 
-    private void Show(SubscribeLogsMessage batch)
+    private async Task ShowAsync(SubscribeLogsMessage batch, CancellationToken cancellationToken)
     {
         foreach (var message in batch.Messages)
         {
@@ -101,7 +103,7 @@ internal sealed partial class ServiceLog(
                 continue;
             }
 
-            var task = message.Context.TaskName.Length > 0 ? message.Context.TaskName : message.Context.TaskId;
+            var task = await NameOfAsync(message.Context, cancellationToken);
             var written = message.Timestamp?.ToDateTimeOffset() ?? time.GetUtcNow();
             var novelty = _shown.Add(message.Context.TaskId, written);
             if (novelty == Novelty.AfterGap)
@@ -118,6 +120,29 @@ internal sealed partial class ServiceLog(
                 LogLine(logger, level, clock, task, text);
             }
         }
+    }
+
+    private async Task<string> NameOfAsync(LogContext context, CancellationToken cancellationToken)
+    {
+        if (context.TaskName.Length > 0)
+        {
+            return context.TaskName;
+        }
+
+        if (_names.TryGetValue(context.TaskId, out var name))
+        {
+            return name;
+        }
+
+        if (_names.Count > MaxNames)
+        {
+            _names.Clear();
+        }
+
+        var task = await client.TaskAsync(context.TaskId, cancellationToken);
+        name = task is { Slot: > 0 } ? $"{task.ServiceAnnotations?.Name}.{task.Slot}" : context.TaskId;
+        _names[context.TaskId] = name;
+        return name;
     }
 
     [LoggerMessage(Message = "{Clock} {Task} | {Text}")]
