@@ -25,7 +25,7 @@ public sealed class DowntimeRecorder(string directory, TimeProvider time)
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
         var absences = new List<Absence>();
-        if (HintFile.Load<AgentRun>(_path) is { } last)
+        if (HintFile.Load(_path, AgentRunJson.Strict.AgentRun) is { } last)
         {
             absences.AddRange(last.Unreported);
             absences.AddRange(last.AbsencesBetween(File.GetLastWriteTimeUtc(_path), time.GetUtcNow(), Boot));
@@ -80,7 +80,7 @@ public sealed class DowntimeRecorder(string directory, TimeProvider time)
     private void Save(AgentRun run)
     {
         _run = run;
-        HintFile.TrySave(_path, run);
+        HintFile.TrySave(_path, run, AgentRunJson.Strict.AgentRun);
         Touch();
     }
 

@@ -117,7 +117,7 @@ internal sealed partial class AddressKeeper(
 
     private AddressChoice ChoiceOf(Member member)
     {
-        var stored = HintFile.Load<Entry>(state.OwnAddressFile);
+        var stored = HintFile.Load(state.OwnAddressFile, AddressJson.Strict.Entry);
         var wasOffline = IPAddress.IsLoopback(member.Address) && member.IsAlone;
         if (IPAddress.TryParse(stored?.Address, out var last) && (wasOffline || last.Equals(member.Address)))
         {
@@ -134,7 +134,7 @@ internal sealed partial class AddressKeeper(
             return false;
         }
 
-        HintFile.TrySave(state.OwnAddressFile, new Entry(address.ToString(), found.Device));
+        HintFile.TrySave(state.OwnAddressFile, new Entry(address.ToString(), found.Device), AddressJson.Strict.Entry);
         return true;
     }
 
@@ -150,5 +150,5 @@ internal sealed partial class AddressKeeper(
 
     private sealed record Member(IPAddress Address, bool IsAlone);
 
-    private sealed record Entry(string Address, string Interface);
+    internal sealed record Entry(string Address, string Interface);
 }

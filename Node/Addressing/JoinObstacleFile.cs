@@ -7,14 +7,14 @@ internal sealed class JoinObstacleFile(string stateDirectory)
 {
     private readonly string _path = Path.Combine(stateDirectory, "join-obstacle.json");
 
-    public void Save(string reason) => HintFile.TrySave(_path, reason);
+    public void Save(string reason) => HintFile.TrySave(_path, reason, AddressJson.Strict.String);
 
     public void Delete() => File.Delete(_path);
 
     /// <exception cref="IOException">The service has noted an obstacle.</exception>
     public void ThrowIfPresent()
     {
-        if (HintFile.Load<string>(_path) is { } reason)
+        if (HintFile.Load(_path, AddressJson.Strict.String) is { } reason)
         {
             throw new IOException($"this node is in the cluster, but not yet a manager, and keeps trying: {reason}");
         }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.EngineApi.Membership;
 using SwarmOrleans.Security;
@@ -7,7 +8,7 @@ using SwarmOrleans.Security;
 namespace SwarmOrleans.Daemon.Standby;
 
 /// <summary>Persists the addresses that a standby node got from <c>docker swarm init</c> or <c>join</c>, and keeps them current.</summary>
-internal sealed class StandbyFile(string stateDirectory)
+internal sealed partial class StandbyFile(string stateDirectory)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
@@ -60,7 +61,8 @@ internal sealed class StandbyFile(string stateDirectory)
     public void Save(NodeOptions options, AddressRequest? request)
     {
         Directory.CreateDirectory(stateDirectory);
-        DurableFile.Replace(_path, JsonSerializer.SerializeToUtf8Bytes(EntryOf(options, request)), OwnerOnly);
+        DurableFile.Replace(
+            _path, JsonSerializer.SerializeToUtf8Bytes(EntryOf(options, request), EntryJson.Default.Entry), OwnerOnly);
     }
 
     public void Delete() => File.Delete(_path);
@@ -85,7 +87,8 @@ internal sealed class StandbyFile(string stateDirectory)
     {
         try
         {
-            return JsonSerializer.Deserialize<Entry>(File.ReadAllBytes(_path)) is { } entry && IPEndPoint.TryParse(entry.Listen, out _) && IPEndPoint.TryParse(entry.Advertise, out _)
+            return JsonSerializer.Deserialize(File.ReadAllBytes(_path), EntryJson.Default.Entry) is { } entry
+                && IPEndPoint.TryParse(entry.Listen, out _) && IPEndPoint.TryParse(entry.Advertise, out _)
                 ? entry
                 : throw new JsonException("Listen and Advertise must be IP:PORT");
         }
@@ -97,4 +100,7 @@ internal sealed class StandbyFile(string stateDirectory)
 
     // Earlier releases wrote only Listen and Advertise.
     private sealed record Entry(string Listen, string Advertise, string DataPath = "", AddressRequest? Request = null);
+
+    [JsonSerializable(typeof(Entry))]
+    private sealed partial class EntryJson : JsonSerializerContext;
 }

@@ -1,6 +1,7 @@
 namespace SwarmOrleans.Daemon.Migrating;
 
 /// <summary>What a migration needs to resume. It holds no secret.</summary>
+/// <remarks>The generated JSON reader keeps the default of a missing property only if that has a setter.</remarks>
 internal sealed record JournalEntry
 {
     public MigrationKind Kind { get; init; }
@@ -20,18 +21,18 @@ internal sealed record JournalEntry
     public required string Address { get; init; }
 
     /// <summary>The engine's swarm directory.</summary>
-    public string SwarmDirectory { get; init; } = "";
+    public string SwarmDirectory { get; set; } = "";
 
     /// <summary>The node of this machine's engine.</summary>
-    public string EngineNodeId { get; init; } = "";
+    public string EngineNodeId { get; set; } = "";
 
-    public string SavedCopy { get; init; } = "";
+    public string SavedCopy { get; set; } = "";
 
     /// <summary>Where the temporary Raft member of a takeover listens.</summary>
-    public string PeerAddress { get; init; } = "";
+    public string PeerAddress { get; set; } = "";
 
     /// <summary>What the operator is told at the end of a handback, when swarmd's state is gone.</summary>
-    public IReadOnlyList<string> Notices { get; init; } = [];
+    public IReadOnlyList<string> Notices { get; set; } = [];
 }
 
 internal enum MigrationKind

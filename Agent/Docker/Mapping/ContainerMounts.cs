@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Abstractions;
 using ContainerSpec = SwarmOrleans.Contracts.ContainerSpec;
@@ -10,7 +11,7 @@ using Version = System.Version;
 namespace SwarmOrleans.Agent.Docker;
 
 /// <summary>Maps a spec's mounts, secrets and configs to the engine's mounts.</summary>
-internal static class ContainerMounts
+internal static partial class ContainerMounts
 {
     private static readonly Version SubpathApi = new(1, 45);
     private static readonly Version RecursiveApi = new(1, 44);
@@ -117,7 +118,8 @@ internal static class ContainerMounts
 
         try
         {
-            return [.. JsonSerializer.Deserialize<string[][]>(tmpfs.Options)?.Select(o => string.Join('=', o)) ?? []];
+            var options = JsonSerializer.Deserialize(tmpfs.Options, TmpfsJson.Default.StringArrayArray);
+            return [.. options?.Select(o => string.Join('=', o)) ?? []];
         }
         catch (JsonException e)
         {
@@ -137,4 +139,7 @@ internal static class ContainerMounts
             .. options,
         ]);
     }
+
+    [JsonSerializable(typeof(string[][]))]
+    private sealed partial class TmpfsJson : JsonSerializerContext;
 }

@@ -1,11 +1,12 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Csi;
 
 namespace SwarmOrleans.Agent.Volumes;
 
 /// <summary>Keeps each mount record in a JSON file.</summary>
-public sealed class MountRecordFiles(string workerDirectory) : IMountRecords
+public sealed partial class MountRecordFiles(string workerDirectory) : IMountRecords
 {
     private readonly string _directory = Path.Combine(workerDirectory, "cluster-volumes");
 
@@ -19,7 +20,8 @@ public sealed class MountRecordFiles(string workerDirectory) : IMountRecords
     {
         ArgumentNullException.ThrowIfNull(record);
         Directory.CreateDirectory(_directory);
-        DurableFile.Replace(PathOf(record.Id), JsonSerializer.SerializeToUtf8Bytes(record), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        var content = JsonSerializer.SerializeToUtf8Bytes(record, MountJson.Default.MountRecord);
+        DurableFile.Replace(PathOf(record.Id), content, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
     /// <inheritdoc />
@@ -48,7 +50,8 @@ public sealed class MountRecordFiles(string workerDirectory) : IMountRecords
     {
         try
         {
-            return JsonSerializer.Deserialize<MountRecord>(File.ReadAllBytes(path)) is { Id: not null, Plugin: not null } record ? record : throw new JsonException();
+            var record = JsonSerializer.Deserialize(File.ReadAllBytes(path), MountJson.Default.MountRecord);
+            return record is { Id: not null, Plugin: not null } ? record : throw new JsonException();
         }
         catch (JsonException e)
         {
@@ -57,4 +60,7 @@ public sealed class MountRecordFiles(string workerDirectory) : IMountRecords
     }
 
     private string PathOf(string id) => Path.Combine(_directory, $"{id}.json");
+
+    [JsonSerializable(typeof(MountRecord))]
+    private sealed partial class MountJson : JsonSerializerContext;
 }

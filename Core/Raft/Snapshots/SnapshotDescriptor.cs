@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
@@ -9,7 +10,7 @@ namespace SwarmOrleans.Raft.Snapshots;
 /// <param name="Term">Term of that entry.</param>
 /// <param name="Length">Bytes of the file.</param>
 /// <param name="Sha256">Hash of the file, in hexadecimal.</param>
-internal sealed record SnapshotDescriptor(long Index, long Term, long Length, string Sha256) : ISnapshot
+internal sealed partial record SnapshotDescriptor(long Index, long Term, long Length, string Sha256) : ISnapshot
 {
     private byte[]? _bytes;
 
@@ -19,15 +20,20 @@ internal sealed record SnapshotDescriptor(long Index, long Term, long Length, st
 
     long DotNext.Net.Cluster.Consensus.Raft.IRaftLogEntry.Term => Term;
 
-    private byte[] Bytes => _bytes ??= JsonSerializer.SerializeToUtf8Bytes(new Body(Index, Term, Length, Sha256));
+    private byte[] Bytes =>
+        _bytes ??= JsonSerializer.SerializeToUtf8Bytes(new Body(Index, Term, Length, Sha256), BodyJson.Default.Body);
 
-    public static SnapshotDescriptor Parse(ReadOnlySpan<byte> bytes) => JsonSerializer.Deserialize<Body>(bytes) is { } body
-        ? new SnapshotDescriptor(body.Index, body.Term, body.Length, body.Sha256)
-        : throw new InvalidDataException("not a snapshot descriptor");
+    public static SnapshotDescriptor Parse(ReadOnlySpan<byte> bytes) =>
+        JsonSerializer.Deserialize(bytes, BodyJson.Default.Body) is { } body
+            ? new SnapshotDescriptor(body.Index, body.Term, body.Length, body.Sha256)
+            : throw new InvalidDataException("not a snapshot descriptor");
 
     public byte[] ToBytes() => Bytes;
 
     ValueTask IDataTransferObject.WriteToAsync<TWriter>(TWriter writer, CancellationToken token) => writer.WriteAsync(Bytes, null, token);
 
     private sealed record Body(long Index, long Term, long Length, string Sha256);
+
+    [JsonSerializable(typeof(Body))]
+    private sealed partial class BodyJson : JsonSerializerContext;
 }

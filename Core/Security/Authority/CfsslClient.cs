@@ -5,12 +5,13 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
 /// <summary>Client for external CAs that use the cfssl protocol (CA-8), over mTLS with the manager's current certificate.</summary>
-public sealed class CfsslClient(SecurityConfig security, TimeProvider time) : IExternalSigner
+public sealed partial class CfsslClient(SecurityConfig security, TimeProvider time) : IExternalSigner
 {
     /// <summary>The profile under which an authority signs another authority's key.</summary>
     public const string CrossSignProfile = "CA";
@@ -113,7 +114,8 @@ public sealed class CfsslClient(SecurityConfig security, TimeProvider time) : IE
 
     private static async Task<byte[]> AskAsync(HttpClient client, Uri url, CfsslRequest request, CancellationToken cancellationToken)
     {
-        using var content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(request));
+        var json = JsonSerializer.SerializeToUtf8Bytes(request, CfsslJson.Default.CfsslRequest);
+        using var content = new ByteArrayContent(json);
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         using var response = await client.PostAsync(url, content, cancellationToken);
         if (!response.IsSuccessStatusCode)
@@ -121,7 +123,8 @@ public sealed class CfsslClient(SecurityConfig security, TimeProvider time) : IE
             throw new HttpRequestException($"HTTP status {(int)response.StatusCode}");
         }
 
-        var reply = JsonSerializer.Deserialize<CfsslReply>(await response.Content.ReadAsByteArrayAsync(cancellationToken))
+        var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
+        var reply = JsonSerializer.Deserialize(body, CfsslJson.Default.CfsslReply)
             ?? throw new JsonException("the response is empty");
         if (!reply.Success)
         {
@@ -151,4 +154,8 @@ public sealed class CfsslClient(SecurityConfig security, TimeProvider time) : IE
                 && CertificateChains.Verify(leaf, chain?.ChainPolicy.ExtraStore, roots, time.GetUtcNow()) is null,
         };
     }
+
+    [JsonSerializable(typeof(CfsslRequest))]
+    [JsonSerializable(typeof(CfsslReply))]
+    private sealed partial class CfsslJson : JsonSerializerContext;
 }

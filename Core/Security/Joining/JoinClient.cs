@@ -42,7 +42,7 @@ public sealed class JoinClient(TimeProvider time)
                 throw new IOException($"cannot write {state.ManagersFile}");
             }
 
-            if (!HintFile.TrySave(JoinRecord.FileOf(state.Path), joined.Through))
+            if (!HintFile.TrySave(JoinRecord.FileOf(state.Path), joined.Through, HintJson.Strict.JoinRecord))
             {
                 throw new IOException($"cannot write {JoinRecord.FileOf(state.Path)}");
             }

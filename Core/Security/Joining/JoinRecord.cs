@@ -7,7 +7,8 @@ namespace SwarmOrleans.Security;
 public sealed record JoinRecord(string ManagerId, string Address, string Ip)
 {
     /// <summary>Null for the first manager, and for a node that joined under an earlier release.</summary>
-    public static JoinRecord? Load(string stateDirectory) => HintFile.Load<JoinRecord>(FileOf(stateDirectory));
+    public static JoinRecord? Load(string stateDirectory) =>
+        HintFile.Load(FileOf(stateDirectory), HintJson.Strict.JoinRecord);
 
     internal static string FileOf(string stateDirectory) => Path.Combine(stateDirectory, "join.json");
 }

@@ -6,18 +6,19 @@ namespace SwarmOrleans.Security;
 /// <param name="NodeId">The manager.</param>
 /// <param name="Address">Its advertised address, which names it in Raft and in lists of managers.</param>
 /// <param name="Path">Where this node dials it.</param>
+/// <remarks>The generated JSON reader keeps the default of a missing property only if that has a setter.</remarks>
 internal sealed record KnownManager(string NodeId, string Address, string Path)
 {
     private const int MaxWorked = 16;
 
     public bool IsConfigured { get; init; }
 
-    public string[] Local { get; init; } = [];
+    public string[] Local { get; set; } = [];
 
-    public string[] ReachedAt { get; init; } = [];
+    public string[] ReachedAt { get; set; } = [];
 
     /// <summary>The paths that this node has used, newest first.</summary>
-    public string[] Worked { get; init; } = [];
+    public string[] Worked { get; set; } = [];
 
     /// <summary>A probe of <see cref="Path"/> has succeeded since the manager's address last changed.</summary>
     public bool IsProven { get; init; }

@@ -34,7 +34,7 @@ public sealed class ManagerPaths(TimeProvider time)
         ArgumentNullException.ThrowIfNull(state);
         var paths = new ManagerPaths(time) { Join = JoinRecord.Load(state.Path), _file = state.ManagerPathsFile };
         var listed = new ManagersFile(state.ManagersFile).Load();
-        var stored = HintFile.Load<KnownManager[]>(state.ManagerPathsFile) ?? [];
+        var stored = HintFile.Load(state.ManagerPathsFile, HintJson.Strict.KnownManagerArray) ?? [];
         var added = listed.Where(m => m.NodeId.Length > 0).Select(m => paths.Create(m.NodeId, m.Address));
         paths._all = [.. stored.Concat(added).DistinctBy(m => m.NodeId)];
         paths._unclaimed = [.. listed.Where(m => m.NodeId.Length == 0).Select(m => m.Address).Union(given)];
@@ -141,7 +141,8 @@ public sealed class ManagerPaths(TimeProvider time)
     {
         if (_file is not null)
         {
-            HintFile.TrySave(_file, _all.OrderBy(m => m.NodeId, StringComparer.Ordinal).ToArray());
+            var sorted = _all.OrderBy(m => m.NodeId, StringComparer.Ordinal).ToArray();
+            HintFile.TrySave(_file, sorted, HintJson.Strict.KnownManagerArray);
         }
     }
 

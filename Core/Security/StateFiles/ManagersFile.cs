@@ -1,10 +1,11 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
 /// <summary>Persists the known manager addresses, for reconnecting after a restart.</summary>
-public sealed class ManagersFile(string path)
+public sealed partial class ManagersFile(string path)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
@@ -21,7 +22,8 @@ public sealed class ManagersFile(string path)
 
         try
         {
-            return [.. (JsonSerializer.Deserialize<List<Entry>>(content) ?? []).Select(e => (e.NodeId, e.Addr))];
+            var entries = JsonSerializer.Deserialize(content, EntryJson.Default.ListEntry) ?? [];
+            return [.. entries.Select(e => (e.NodeId, e.Addr))];
         }
         catch (JsonException e)
         {
@@ -36,7 +38,7 @@ public sealed class ManagersFile(string path)
         var entries = managers.Select(m => new Entry(m.NodeId, m.Address)).OrderBy(e => e.NodeId, StringComparer.Ordinal).ToList();
         try
         {
-            DurableFile.Replace(path, JsonSerializer.SerializeToUtf8Bytes(entries), OwnerOnly);
+            DurableFile.Replace(path, JsonSerializer.SerializeToUtf8Bytes(entries, EntryJson.Default.ListEntry), OwnerOnly);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -46,4 +48,7 @@ public sealed class ManagersFile(string path)
     }
 
     private sealed record Entry(string NodeId, string Addr);
+
+    [JsonSerializable(typeof(List<Entry>))]
+    private sealed partial class EntryJson : JsonSerializerContext;
 }

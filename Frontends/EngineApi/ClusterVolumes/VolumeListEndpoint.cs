@@ -42,7 +42,7 @@ internal sealed class VolumeListEndpoint(SwarmClients swarm, ILocalNode self, Lo
             cluster.ForEach(volume => VolumeMappings.Volume.Write(json, volume, context.Version()));
             json.WriteEndArray();
             json.WritePropertyName("Warnings");
-            JsonSerializer.Serialize(json, warnings.Count > 0 ? warnings : null);
+            PlainJson.WriteWarnings(json, warnings);
             json.WriteEndObject();
         });
     }

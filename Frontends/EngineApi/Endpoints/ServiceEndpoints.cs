@@ -113,7 +113,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
                 json.WriteStartObject();
                 json.WriteString("ID", created.Service.Id);
                 json.WritePropertyName("Warnings");
-                JsonSerializer.Serialize<string[]?>(json, created.Warnings.Count > 0 ? [.. created.Warnings] : null);
+                PlainJson.WriteWarnings(json, created.Warnings);
                 json.WriteEndObject();
             },
             StatusCodes.Status201Created);
@@ -146,7 +146,7 @@ internal sealed class ServiceEndpoints(SwarmClients swarm, Lookup lookup, Pendin
         {
             json.WriteStartObject();
             json.WritePropertyName("Warnings");
-            JsonSerializer.Serialize<string[]?>(json, updated.Warnings.Count > 0 ? [.. updated.Warnings] : null);
+            PlainJson.WriteWarnings(json, updated.Warnings);
             json.WriteEndObject();
         });
     }

@@ -84,7 +84,7 @@ internal sealed class UpgradeProxy(LocalEngine engine)
 
     private static byte[] Refusal(ApiException refusal)
     {
-        var body = $"{{\"message\":{JsonSerializer.Serialize(refusal.Message)}}}\n";
+        var body = $"{{\"message\":{JsonSerializer.Serialize(refusal.Message, PlainJson.Default.String)}}}\n";
         return Encoding.UTF8.GetBytes(string.Create(
             CultureInfo.InvariantCulture,
             $"HTTP/1.1 {refusal.Status} Refused\r\nContent-Type: application/json\r\nContent-Length: {Encoding.UTF8.GetByteCount(body)}\r\nConnection: close\r\n\r\n{body}"));

@@ -62,7 +62,10 @@ internal sealed class Filters
     public Filters With(string name, IEnumerable<string> values) => new(new(_values) { [name] = [.. values] });
 
     /// <summary>The value of the <c>filters</c> parameter for a request to the engine.</summary>
-    public string ToJson() => JsonSerializer.Serialize(_values.Where(f => f.Value.Count > 0).ToDictionary(f => f.Key, f => f.Value.Distinct().ToDictionary(v => v, _ => true)));
+    public string ToJson() => JsonSerializer.Serialize(
+        _values.Where(f => f.Value.Count > 0)
+            .ToDictionary(f => f.Key, f => f.Value.Distinct().ToDictionary(v => v, _ => true)),
+        PlainJson.Default.Filters);
 
     /// <summary>Parses filters of any name.</summary>
     public static Filters Parse(string text)

@@ -64,7 +64,8 @@ internal static class MountMappings
 
     // Earlier releases of swarmctl stored "exec,noexec" instead of JSON.
     private static string TmpfsJson(string options) =>
-        options.StartsWith('[') ? options : JsonSerializer.Serialize(options.Split(',').Select(option => option.Split('=', 2)));
+        options.StartsWith('[') ? options : JsonSerializer.Serialize(
+            [.. options.Split(',').Select(option => option.Split('=', 2))], PlainJson.Default.StringArrayArray);
 
     private static string TmpfsWords(JsonElement json)
     {

@@ -49,7 +49,7 @@ internal sealed class LiveEndpoint(LivePages pages, Sessions sessions, ISwarmSto
         }
     }
 
-    private sealed class Message
+    internal sealed class Message
     {
         /// <summary>The change to the page's HTML; null if unchanged.</summary>
         public Splice? Page { get; set; }

@@ -3,22 +3,23 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
+using SwarmOrleans.Web.TaskLogs;
 
 namespace SwarmOrleans.Web.Live;
 
 /// <summary>The WebSocket of an open page.</summary>
-internal sealed class LiveSocket
+internal sealed partial class LiveSocket
 {
     // A browser that takes nothing for so long is gone.
     private static readonly TimeSpan SocketTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(5);
 
     // Messages are parsed only as JSON, so HTML characters need no escaping.
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    private static readonly MessageJson Json = new(new JsonSerializerOptions(JsonSerializerDefaults.Web)
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
+    });
 
     private readonly WebSocket _socket;
 
@@ -53,11 +54,17 @@ internal sealed class LiveSocket
         await closing;
     }
 
-    public async Task WriteAsync<T>(T message, CancellationToken cancellationToken)
+    public Task WriteAsync(LiveEndpoint.Message message, CancellationToken cancellationToken) =>
+        SendAsync(JsonSerializer.SerializeToUtf8Bytes(message, Json.Message), cancellationToken);
+
+    public Task WriteAsync(IEnumerable<LogLine> lines, CancellationToken cancellationToken) =>
+        SendAsync(JsonSerializer.SerializeToUtf8Bytes(lines, Json.IEnumerableLogLine), cancellationToken);
+
+    private async Task SendAsync(byte[] message, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(SocketTimeout);
-        await _socket.SendAsync(JsonSerializer.SerializeToUtf8Bytes(message, Json), WebSocketMessageType.Text, endOfMessage: true, limit.Token);
+        await _socket.SendAsync(message, WebSocketMessageType.Text, endOfMessage: true, limit.Token);
     }
 
     // Pages say nothing: whatever comes is the end.
@@ -74,4 +81,8 @@ internal sealed class LiveSocket
 
         await closed.CancelAsync();
     }
+
+    [JsonSerializable(typeof(LiveEndpoint.Message))]
+    [JsonSerializable(typeof(IEnumerable<LogLine>))]
+    private sealed partial class MessageJson : JsonSerializerContext;
 }

@@ -1,27 +1,23 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Daemon.Recovering;
 
 namespace SwarmOrleans.Daemon.Migrating;
 
 /// <summary>A small record in a file that only its owner can read.</summary>
-internal static class JsonFile
+internal static partial class JsonFile
 {
     public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-
-    private static readonly JsonSerializerOptions Options = new()
-    {
-        Converters = { new JsonStringEnumConverter() },
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-    };
 
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     public static T Read<T>(string path)
     {
         try
         {
-            return JsonSerializer.Deserialize<T>(File.ReadAllBytes(path), Options) ?? throw new JsonException("it is null");
+            return JsonSerializer.Deserialize(File.ReadAllBytes(path), TypeOf<T>())
+                ?? throw new JsonException("it is null");
         }
         catch (JsonException e)
         {
@@ -29,5 +25,15 @@ internal static class JsonFile
         }
     }
 
-    public static void Write<T>(string path, T value) => DurableFile.Replace(path, JsonSerializer.SerializeToUtf8Bytes(value, Options), OwnerOnly);
+    public static void Write<T>(string path, T value) =>
+        DurableFile.Replace(path, JsonSerializer.SerializeToUtf8Bytes(value, TypeOf<T>()), OwnerOnly);
+
+    private static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)RecordJson.Default.Options.GetTypeInfo(typeof(T));
+
+    [JsonSourceGenerationOptions(
+        UseStringEnumConverter = true, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+    [JsonSerializable(typeof(JournalEntry))]
+    [JsonSerializable(typeof(MigratedNode))]
+    [JsonSerializable(typeof(RecoveryMarker))]
+    private sealed partial class RecordJson : JsonSerializerContext;
 }
