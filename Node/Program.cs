@@ -13,6 +13,11 @@ using SwarmOrleans.Security;
 using SwarmOrleans.ServiceDefaults;
 using SwarmOrleans.Store.Log;
 
+if (!RuntimeFeature.IsDynamicCodeCompiled)
+{
+    EmbeddedSqlite.Register();
+}
+
 // The network daemon runs on every node all the time: started the usual way, it does not load the command line parser.
 return await (args is [NetworkDaemon.Command, NetworkDaemon.StateOption, var directory, .. ([] or [NetworkDaemon.ExitOption]) and var rest]
     ? RunNetworkDaemonAsync(directory, exitsWithState: rest.Length > 0)

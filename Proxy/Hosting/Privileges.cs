@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.ComponentModel;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 
@@ -23,6 +24,12 @@ internal static partial class Privileges
     {
         _ = SHA256.HashData([]);
         new Compressor(new ArrayBufferWriter<byte>()).Dispose();
+        if (!RuntimeFeature.IsDynamicCodeCompiled)
+        {
+            // A native program is mapped whole.
+            return;
+        }
+
         var seen = new HashSet<string?> { "netstandard" };
         for (var pending = new Queue<Assembly>([typeof(Privileges).Assembly]); pending.TryDequeue(out var assembly);)
         {

@@ -99,6 +99,7 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options,
         ITaskInspector? inspector = null)
     {
         silo.AddSampleStorage(time);
+        CodecServices.AddTo(silo.Services, container => new CodecServices(container, silo.Services));
         var services = silo.Services.AddSingleton(store);
         services.AddSingleton(
             new ServiceRunner(store, RandomIdSource.Secure, time, history.Journal) { Restarts = history.Restarts });

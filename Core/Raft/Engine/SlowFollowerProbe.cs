@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Reflection;
 using DotNext.Net.Cluster;
@@ -19,6 +20,8 @@ internal sealed class SlowFollowerProbe(Func<EndPoint, CancellationToken, Task<F
 {
     /// <summary>Where the engine's sender keeps whom it sends to; it tells only when that has failed.</summary>
     public const string MemberField = "member";
+
+    public const string SenderType = "DotNext.Net.Cluster.Consensus.Raft.ReplicationUtils.ReplicationProcess`1";
 
     private readonly ConcurrentDictionary<EndPoint, bool> _withdrawn = new();
 
@@ -65,6 +68,8 @@ internal sealed class SlowFollowerProbe(Func<EndPoint, CancellationToken, Task<F
         return status;
     }
 
+    [DynamicDependency(DynamicallyAccessedMemberTypes.NonPublicFields, SenderType, "DotNext.Net.Cluster")]
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The dependency keeps the field.")]
     private static EndPoint? ReceiverOf(object sender) =>
         (sender.GetType().GetField(MemberField, BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(sender) as IClusterMember)?.EndPoint;
 }

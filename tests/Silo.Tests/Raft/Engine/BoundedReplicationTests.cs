@@ -141,7 +141,8 @@ public sealed class BoundedReplicationTests
     [Fact]
     public void Engine_KeepsWhomItSendsToInThatField() => Assert.Contains(
         typeof(RaftCluster).Assembly.GetTypes().Where(t => t.GetInterfaces().Contains(typeof(ILogEntryConsumer<IRaftLogEntry, Result<ReplicationStatus>>))),
-        t => t.GetField(SlowFollowerProbe.MemberField, BindingFlags.Instance | BindingFlags.NonPublic) is not null);
+        t => t.FullName == SlowFollowerProbe.SenderType
+            && t.GetField(SlowFollowerProbe.MemberField, BindingFlags.Instance | BindingFlags.NonPublic) is not null);
 
     private static BoundedReplication<Result<ReplicationStatus>> Replication(
         ILogEntryConsumer<IRaftLogEntry, Result<ReplicationStatus>> follower, RequestSizeLimit? bound = null, bool isFollowing = false) =>
