@@ -14,7 +14,7 @@ internal static class AssetEndpoints
 
     private static readonly Dictionary<string, Asset> Assets = new[] { ("console.css", "text/css"), ("console.js", "text/javascript"), ("idiomorph.min.js", "text/javascript"), ("icon.svg", "image/svg+xml") }
         .Concat([("terminal.js", "text/javascript"), ("xterm.min.js", "text/javascript"), ("xterm-fit.min.js", "text/javascript"), ("xterm.css", "text/css")])
-        .Append(("range.js", "text/javascript"))
+        .Concat([("range.js", "text/javascript"), ("charts.js", "text/javascript"), ("logs.js", "text/javascript")])
         .ToDictionary(a => a.Item1, a => Read(a.Item1, a.Item2));
 
     /// <summary>Where a page finds it.</summary>

@@ -12,6 +12,8 @@ internal sealed class SwarmClients(CallInvoker invoker)
 
     public Contracts.Control.ControlClient Control { get; } = new(invoker);
 
+    public ServiceLifecycle.ServiceLifecycleClient Lifecycle { get; } = new(invoker);
+
     public Explainer.ExplainerClient Explainer { get; } = new(invoker);
 
     public Histories.HistoriesClient Histories { get; } = new(invoker);

@@ -63,7 +63,16 @@ internal sealed partial class ActionEndpoints(SwarmClients swarm, ISwarmStore st
     private async Task ShowAsync(HttpContext context, OperatorAction act)
     {
         var plans = await act.PlanAsync(context.RequestAborted);
-        await WriteAsync(context, new() { ["OperatorAction"] = act.What, ["Note"] = act.Note, ["Plans"] = plans, ["Version"] = act.Version, ["Fields"] = Fields(context.Request.Query) });
+        await WriteAsync(context, new()
+        {
+            ["OperatorAction"] = act.What,
+            ["Note"] = act.Note,
+            ["Warnings"] = act.Warnings,
+            ["Plans"] = plans,
+            ["AffectsTasks"] = plans.Count > 0 || act.ServiceId.Length > 0,
+            ["Version"] = act.Version,
+            ["Fields"] = Fields(context.Request.Query),
+        });
     }
 
     private static Dictionary<string, string> Fields(IQueryCollection query) => new() { ["act"] = query["act"].ToString(), ["to"] = query["to"].ToString().Trim() };

@@ -22,6 +22,9 @@ internal sealed class OperatorAction
     /// <summary>More that one should know before.</summary>
     public string Note { get; init; } = "";
 
+    /// <summary>Those of an action that has no plan.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>The spec version that the plan is based on; 0 when that does not matter.</summary>
     public ulong Version { get; init; }
 }

@@ -29,6 +29,8 @@ internal sealed class ServiceActions(SwarmClients swarm, ISwarmStore store)
             "restart" => Update(service, $"restart the tasks of {name}", spec => spec.Task.ForceUpdate++),
             "rollback" => Update(service, $"roll {name} back", _ => { }, Rollback.Previous),
             "promote" when service.Canary is not null => Promote(service, $"promote the canary of {name}"),
+            "stop" => new LifecycleActions(swarm, store.Current, service).Stop(),
+            "start" => new LifecycleActions(swarm, store.Current, service).Start(),
             "remove" => Remove(service, $"remove {name}"),
             _ => null,
         };

@@ -32,6 +32,7 @@
   };
 
   const spans = [[86400, "day"], [3600, "hour"], [60, "minute"], [1, "second"]];
+  const clock = new Intl.DateTimeFormat("sv", { dateStyle: "short", timeStyle: "medium" });
   const words = new Intl.RelativeTimeFormat("en", { numeric: "always" });
   function tellTimes() {
     for (const time of document.querySelectorAll("time")) {
@@ -65,6 +66,10 @@
         return;
       }
 
+      if (!connection.hidden) {
+        document.dispatchEvent(new Event("reconnected"));
+      }
+
       heard = true;
       tell("");
       ({ ticket = ticket, managers = managers } = message);
@@ -74,7 +79,7 @@
         html = html.slice(0, from) + text + html.slice(from + cut);
         Idiomorph.morph(main, html, morphing);
         tellTimes();
-        readOpenLogs();
+        document.dispatchEvent(new Event("rendered"));
       }
     };
     socket.onclose = () => {
@@ -115,110 +120,17 @@
     form.submit();
   }
 
-  // Logs are read while they are open. Tasks send their lines independently, so each is put in at its time.
-  const maxLines = 2000;
-  const clock = new Intl.DateTimeFormat("sv", { dateStyle: "short", timeStyle: "medium" });
-  function insertLine(lines, { task, at, text, isError }) {
-    const name = document.createElement("b");
-    name.textContent = `${clock.format(new Date(at))} ${task}`;
-    const line = document.createElement("span");
-    line.append(name, ` ${text}`);
-    line.className = isError ? "error" : "";
-    line.dataset.at = at;
-    let earlier = lines.lastElementChild;
-    while (earlier && earlier.dataset.at > at) {
-      earlier = earlier.previousElementSibling;
-    }
-
-    lines.insertBefore(line, earlier ? earlier.nextSibling : lines.firstChild);
-    if (lines.childElementCount > maxLines) {
-      lines.firstElementChild.remove();
+  // The anchor of a section that is on another tab leads there.
+  function openTabOfAnchor() {
+    const tab = [...document.querySelectorAll(".tabs a:not([aria-current])")]
+      .find(link => link.dataset.anchors?.split(" ").includes(location.hash));
+    if (location.hash && tab && !document.getElementById(location.hash.slice(1))) {
+      location.replace(tab.href + location.hash);
     }
   }
 
-  // Scrolls to the last line up to that time, or to the end.
-  function showTime(lines, at) {
-    const line = at && [...lines.children].findLast(child => new Date(child.dataset.at) <= new Date(at));
-    line?.classList.add("at");
-    lines.scrollTop = line ? line.offsetTop - lines.clientHeight / 2 : lines.scrollHeight;
-  }
-
-  const logReaders = new Map();
-  function readLog(log) {
-    logReaders.get(log)?.socket.close();
-    logReaders.delete(log);
-    if (!log.open || !log.isConnected) {
-      return;
-    }
-
-    const lines = log.querySelector("pre");
-    const status = log.querySelector("[role=status]");
-    const term = log.querySelector("input")?.value;
-    const parameters = new URLSearchParams(log.dataset.query);
-    const isLive = !parameters.has("range") && !parameters.has("from");
-    if (term) {
-      parameters.set("q", term);
-    }
-
-    const query = `${parameters}` && `?${parameters}`;
-    log.querySelector("a")?.setAttribute("href", `/log${log.dataset.log}/download${query}`);
-    lines.replaceChildren();
-    const scope = term && isLive ? "The search reads the last 10,000 lines of each task." : "";
-    const waiting = term ? `No line has matched so far. ${scope}` : "No lines so far.";
-    status.textContent = isLive ? waiting : "Reading…";
-
-    const socket = new WebSocket(`${location.origin.replace("http", "ws")}/log${log.dataset.log}${query}`);
-    const notices = new Set();
-    const tellStatus = text => status.textContent = [text, ...notices].filter(Boolean).join("\n");
-    logReaders.set(log, { socket, id: log.id });
-    socket.onmessage = event => {
-      const atEnd = lines.scrollHeight - lines.scrollTop - lines.clientHeight < 40;
-      for (const line of JSON.parse(event.data)) {
-        if (line.at) {
-          insertLine(lines, line);
-        } else {
-          notices.add(line.text);
-        }
-      }
-
-      if (notices.has("")) {
-        tellStatus(lines.childElementCount ? "" : "None in this time range.");
-        showTime(lines, parameters.get("at"));
-        return;
-      }
-
-      tellStatus(lines.childElementCount < maxLines ? scope : `The newest ${maxLines} lines.`);
-      if (atEnd) {
-        lines.scrollTop = lines.scrollHeight;
-      }
-    };
-    socket.onclose = () => {
-      if (socket === logReaders.get(log)?.socket && !notices.has("")) {
-        tellStatus("The connection has ended. Close and open the log to read on.");
-      }
-    };
-  }
-
-  function readOpenLogs() {
-    for (const log of new Set([...logReaders.keys(), ...document.querySelectorAll("[data-log]")])) {
-      if (!log.open || !log.isConnected || logReaders.get(log)?.id !== log.id) {
-        readLog(log);
-      }
-    }
-  }
-
-  document.addEventListener("toggle", readOpenLogs, true);
-
-  let typing = 0;
-  document.addEventListener("input", event => {
-    const log = event.target.closest("[data-log]");
-    if (log) {
-      clearTimeout(typing);
-      typing = setTimeout(() => readLog(log), 400);
-    }
-  });
-
-  readOpenLogs();
+  addEventListener("hashchange", openTabOfAnchor);
+  openTabOfAnchor();
   tellTimes();
   setInterval(tellTimes, 10000);
   if (main.dataset.live) {

@@ -14,8 +14,7 @@
   bar.addEventListener("submit", event => {
     event.preventDefault();
     const parameters = new URLSearchParams(location.search);
-    parameters.delete("range");
-    parameters.delete("at");
+    ["range", "at", "page", "newest", "unzoomed"].forEach(name => parameters.delete(name));
     for (const field of bar.querySelectorAll("input")) {
       parameters.set(field.name, new Date(field.value).toISOString());
     }

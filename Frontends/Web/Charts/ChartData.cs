@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Json;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Web.Charts;
@@ -12,12 +13,21 @@ public sealed record ChartLine(string Name, IReadOnlyList<(long Age, double Valu
 
     /// <summary>What the caption shows in the place of the current value.</summary>
     public double? Summary { get; init; }
+
+    /// <summary>How the summary is made, such as <c>max</c>.</summary>
+    public string SummaryName { get; init; } = "";
 }
+
+/// <summary>A horizontal line of a chart, and its caption.</summary>
+public sealed record ChartLimit(double Value, string Text);
 
 /// <summary>The geometry of a line chart, in a box of 100 by 100.</summary>
 public sealed class ChartData(string title, ChartUnit unit, params ChartLine[] lines)
 {
     private static readonly int[] Spans = [1, 2, 5, 10, 15];
+
+    private readonly double _highest =
+        lines.SelectMany(line => line.Points).Select(p => p.Value).Where(double.IsFinite).DefaultIfEmpty().Max();
 
     public string Title => title;
 
@@ -36,7 +46,26 @@ public sealed class ChartData(string title, ChartUnit unit, params ChartLine[] l
     public long Seconds => RangeSeconds ?? Minutes * 60;
 
     /// <summary>The top of the value axis, which starts at zero.</summary>
-    public double Top { get; } = unit.RoundUp(lines.SelectMany(l => l.Points).Select(p => p.Value).Where(double.IsFinite).DefaultIfEmpty().Max());
+    public double Top => unit.RoundUp(Math.Max(_highest, Limit?.Value ?? 0));
+
+    public ChartLimit? Limit { get; private init; }
+
+    public ChartData WithLimit(ChartLimit limit) =>
+        new(title, unit, lines) { RangeSeconds = RangeSeconds, Limit = limit };
+
+    /// <summary>For the pointer, as JSON: the ages at which each value starts and ends, and its text.</summary>
+    public string ReadingsOf(ChartLine line)
+    {
+        ArgumentNullException.ThrowIfNull(line);
+        var points = line.Points.Where(point => point.Age <= Seconds && double.IsFinite(point.Value));
+
+        // A stored value has a point at each of its ends.
+        var values = points.Chunk(RangeSeconds is null ? 1 : 2);
+        return JsonSerializer.Serialize(
+            values.Select(ends => new object[] { ends[0].Age, ends[^1].Age, unit.Format(ends[0].Value) }));
+    }
+
+    public string YOf(double value) => (100 - (value * 100 / Top)).ToString("0.#", CultureInfo.InvariantCulture);
 
     public string XOf(long age) =>
         (100 - (Math.Max(0, age) * 100.0 / Seconds)).ToString("0.##", CultureInfo.InvariantCulture);
@@ -55,7 +84,7 @@ public sealed class ChartData(string title, ChartUnit unit, params ChartLine[] l
                 continue;
             }
 
-            var point = string.Create(CultureInfo.InvariantCulture, $"{XOf(age)} {100 - (value * 100 / Top):0.#}");
+            var point = $"{XOf(age)} {YOf(value)}";
             path.Append(previous - age <= maxPause ? $"L{point}" : $"M{point}h0");
             previous = age;
         }

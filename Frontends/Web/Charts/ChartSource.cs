@@ -8,6 +8,9 @@ public sealed record ChartSet(IReadOnlyList<ChartData> Charts, string Note = "")
     /// <summary>Null for live charts.</summary>
     public History.TimeRange? Range { get; init; }
 
+    /// <summary>The Unix time that ages count from.</summary>
+    public long End { get; init; }
+
     public IReadOnlyList<ChartMark> Marks { get; init; } = [];
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
@@ -19,6 +22,8 @@ public sealed record ChartMark(long Age, bool IsProblem, string Text);
 /// <summary>Reads samples from the grains, through the client of this manager's silo.</summary>
 internal sealed class ChartSource(Func<IClusterClient?> client, TimeProvider time)
 {
+    public UsageSource Current { get; } = new(client, time);
+
     public Task<ChartSet> OfServiceAsync(string id) => UsageAsync(g => g.GetGrain<IServiceUsageGrain>(id).GetUsageAsync());
 
     public Task<ChartSet> OfNodeAsync(string id) => UsageAsync(g => g.GetGrain<INodeUsageGrain>(id).GetUsageAsync());
@@ -35,7 +40,8 @@ internal sealed class ChartSource(Func<IClusterClient?> client, TimeProvider tim
             new("Rate", ChartUnit.PerSecond, Line("", p => p.Requests)),
             new("Errors", ChartUnit.Percent, Line("", ErrorPercent)),
             new("Latency", ChartUnit.Milliseconds, Line("median", p => p.Median), Line("p99", p => p.P99)),
-        ]);
+        ])
+        { End = now };
     }
 
     /// <summary>NaN without requests. A rounding error above 100 would double the chart's axis.</summary>
@@ -52,6 +58,6 @@ internal sealed class ChartSource(Func<IClusterClient?> client, TimeProvider tim
             new("Memory", ChartUnit.Bytes, Line("", p => p.MemoryBytes)),
             new("Network", ChartUnit.BytesPerSecond, Line("in", p => p.Received), Line("out", p => p.Sent)),
         ];
-        return new ChartSet(charts, oomKills > 0 ? $"OOM kills: {oomKills}" : "");
+        return new ChartSet(charts, oomKills > 0 ? $"OOM kills: {oomKills}" : "") { End = now };
     }
 }

@@ -19,19 +19,19 @@ internal static class RangeCharts
         if (kind == Kind.Route || list.Points.Any(point => point.Requests > 0))
         {
             var errors = Line("in all", p => p.Errors) with { Summary = list.Points.Sum(p => (double)p.Errors) };
-            var median = Line("max median", p => LatencyBuckets.Quantile(p.LatencyBuckets, 0.5));
-            var slowest = Line("max p99", p => LatencyBuckets.Quantile(p.LatencyBuckets, 0.99));
+            var median = Line("max", p => LatencyBuckets.Quantile(p.LatencyBuckets, 0.5), "median");
+            var slowest = Line("max", p => LatencyBuckets.Quantile(p.LatencyBuckets, 0.99), "p99");
             charts.Add(Chart("Requests", ChartUnit.PerMinute, Line("max", p => (double)p.Requests / p.Minutes)));
             charts.Add(Chart("Errors", ChartUnit.Count, errors));
             charts.Add(Chart("Latency", ChartUnit.Milliseconds, median, slowest));
         }
 
-        return new ChartSet(charts) { Range = range, Warnings = list.Warnings };
+        return new ChartSet(charts) { Range = range, End = range.To.Seconds, Warnings = list.Warnings };
 
         ChartData Chart(string title, ChartUnit unit, params ChartLine[] lines) =>
             new(title, unit, lines) { RangeSeconds = seconds };
 
-        ChartLine Line(string name, Func<MinuteUsage, double> value)
+        ChartLine Line(string summaryName, Func<MinuteUsage, double> value, string name = "")
         {
             var points = new List<(long Age, double Value)>();
             long? next = null;
@@ -49,7 +49,8 @@ internal static class RangeCharts
             }
 
             var values = points.Select(point => point.Value).Where(double.IsFinite);
-            return new ChartLine(name, points) { Summary = values.DefaultIfEmpty(double.NaN).Max() };
+            var highest = values.DefaultIfEmpty(double.NaN).Max();
+            return new ChartLine(name, points) { Summary = highest, SummaryName = summaryName };
         }
 
         long AgeOf(long minute) => Math.Clamp(range.To.Seconds - (minute * 60), 0, seconds);

@@ -12,8 +12,12 @@ internal static class EventLinks
     public static string PageOf(TimelineEvent happened) => $"{TargetOf(happened).Path}?{TimeRange.Around(happened)}";
 
     /// <summary>Null if it concerns no service.</summary>
-    public static string? LogOf(TimelineEvent happened) =>
-        happened is { Kind: not Kind.Node, Services.Count: > 0 } ? $"{PageOf(happened)}#log" : null;
+    public static string? LogOf(TimelineEvent happened) => happened switch
+    {
+        { Kind: Kind.Node } or { Services.Count: 0 } => null,
+        { Services.Count: 1 } => $"{PageOf(happened)}&tab=logs",
+        _ => $"{PageOf(happened)}#log",
+    };
 
     private static (string Name, string Path) TargetOf(TimelineEvent happened) => happened switch
     {

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
+using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
 using SwarmOrleans.Web.Pages;
 using SwarmOrleans.Web.Problems;
@@ -11,34 +12,65 @@ namespace SwarmOrleans.Web.History;
 /// <summary>The pages that consist mostly of history.</summary>
 internal sealed class HistoryPages(HistorySource source, ProblemSource problems)
 {
-    public async Task<PageContent> OfEventsAsync(TimeRange range, CancellationToken cancellationToken) =>
-        Page("Events", await source.ReadAsync(new EventQuery(), range, cancellationToken), log: null);
+    /// <summary>Those of the swarm, or of the subject's stack or node.</summary>
+    public async Task<PageContent> OfEventsAsync(
+        StoreView view, EventQuery subject, TimeRange range, string query, CancellationToken cancellationToken)
+    {
+        var title = "Events";
+        var kept = "";
+        if (subject.Stack.Length > 0)
+        {
+            title += $" of {subject.Stack}";
+            kept += $"stack={Uri.EscapeDataString(subject.Stack)}&";
+        }
+
+        if (subject.Node.Length > 0)
+        {
+            title += $" on {view.Find<Node>(subject.Node)?.DisplayName() ?? subject.Node}";
+            kept += $"node={Uri.EscapeDataString(subject.Node)}&";
+        }
+
+        var history = await source.BrowseAsync(subject, range, EventSelection.Parse(query), cancellationToken);
+        var page = Page(title, history, log: null);
+        page.Parameters["Kept"] = kept;
+        return page;
+    }
 
     /// <summary>Where an event leads once its object is removed; null if the range has none of its events.</summary>
     public async Task<PageContent?> OfRemovedAsync(
-        string kind, string id, TimeRange range, CancellationToken cancellationToken)
+        string kind, string id, TimeRange range, string query, CancellationToken cancellationToken)
     {
         PageHistory? history = null;
         var name = StackLink.NameIn(id);
         string? log = null;
+        var subject = new EventQuery();
         if (kind == "services" && await source.FindServiceAsync(id, cancellationToken) is { } service)
         {
             history = await source.OfServiceAsync(service, isWell: true, range, cancellationToken);
             name = service.Name;
+            subject.Service = name;
             log = $"/services/{id}";
         }
         else if (kind == "stacks")
         {
-            history = await source.ReadAsync(new EventQuery { Stack = name }, range, cancellationToken);
+            subject.Stack = name;
+            history = await source.ReadAsync(subject, range, cancellationToken);
             log = StackLink.Of(name);
         }
         else if (kind == "nodes")
         {
+            subject.Node = id;
             history = await source.OfNodeAsync(id, range, cancellationToken);
             name = history.Events.Events.FirstOrDefault()?.Node.Name ?? id;
         }
 
-        return history?.Events.Events.Count > 0 ? Page($"{name} (removed)", history, log) : null;
+        if (history is not { Events.Events.Count: > 0 })
+        {
+            return null;
+        }
+
+        var list = await source.BrowseAsync(subject, range, EventSelection.Parse(query), cancellationToken);
+        return Page($"{name} (removed)", history with { Events = list.Events, Selection = list.Selection }, log);
     }
 
     public async Task<PageContent> OfBackupsAsync(

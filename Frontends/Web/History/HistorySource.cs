@@ -15,11 +15,42 @@ internal sealed class HistorySource(SwarmClients swarm, ChartSource live, TimePr
     private const int MaxIncidents = 5;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxDiskAge = TimeSpan.FromMinutes(3);
     private static readonly Duration Recent = UsageHistory.Retention.ToDuration();
 
-    public async Task<PageHistory> ReadAsync(
-        EventQuery subject, TimeRange range, CancellationToken cancellationToken) =>
-        new(range, await ListAsync(Within(subject, range), cancellationToken));
+    /// <summary>The events that a section chooses from.</summary>
+    public async Task<PageHistory> ReadAsync(EventQuery subject, TimeRange range, CancellationToken cancellationToken)
+    {
+        var query = new EventQuery(Within(subject, range)) { Limit = range.IsLive ? MaxEvents : EventSelection.Depth };
+        return new PageHistory(range, await ListAsync(query, cancellationToken));
+    }
+
+    /// <summary>Enough events for the selected page, and to know whether another follows.</summary>
+    public async Task<PageHistory> BrowseAsync(
+        EventQuery subject, TimeRange range, EventSelection selection, CancellationToken cancellationToken)
+    {
+        var query = selection.Narrow(Within(subject, range));
+
+        // A range is sorted again, so all its pages must be cut from the same list.
+        query.Limit = range.IsLive ? MaxEvents : EventSelection.Depth;
+        var list = await ListAsync(query, cancellationToken);
+        var isShort = list.Events.Count(selection.Matches) <= selection.Page * EventSelection.PageSize;
+        if (range.IsLive && list.HasMore && isShort)
+        {
+            query.Limit = EventSelection.Depth;
+            list = await ListAsync(query, cancellationToken);
+        }
+
+        return new PageHistory(range, list) { Selection = selection };
+    }
+
+    /// <summary>How full a node's fullest disk is, in percent; null without a report of the last minutes.</summary>
+    public async Task<double?> DiskOfAsync(string nodeId, CancellationToken cancellationToken)
+    {
+        var key = new SeriesKey { Kind = SeriesKind.Node, Id = nodeId };
+        var minutes = await ListAsync(key, TimeRange.Last(MaxDiskAge, time.GetUtcNow()), cancellationToken);
+        return minutes.Points.LastOrDefault(point => point.HasDiskPermille)?.DiskPermille / 10.0;
+    }
 
     /// <summary>A live page shows a failure for as long as its charts do, or the service is not well.</summary>
     public async Task<PageHistory> OfServiceAsync(
@@ -63,12 +94,16 @@ internal sealed class HistorySource(SwarmClients swarm, ChartSource live, TimePr
     public async Task<EventList> IncidentsAsync(CancellationToken cancellationToken)
     {
         var query = new EventQuery { OnlyFailures = true, Limit = MaxEvents };
-        var latest = (await ListAsync(query, cancellationToken)).Events
-            .Where(happened => happened.Kind != Kind.Problem)
-            .Reverse()
-            .DistinctBy(EventLinks.SubjectOf)
-            .Take(MaxIncidents);
-        return new EventList { Events = { latest.Reverse() } };
+        var failures = await ListAsync(query, cancellationToken);
+        var others = failures.Events.Where(happened => happened is { Kind: not Kind.Problem, IsInterval: false });
+
+        // The failures that follow a power cut must not push it out.
+        var ofNodes = await ListAsync(new EventQuery(query) { Kinds = { Kind.Node } }, cancellationToken);
+        var latest = Latest(others).Concat(Latest(ofNodes.Events.Where(happened => happened.IsInterval)));
+        return new EventList { Events = { latest.OrderBy(e => e.Last) }, Warnings = { failures.Warnings } };
+
+        static IEnumerable<TimelineEvent> Latest(IEnumerable<TimelineEvent> events) =>
+            events.Reverse().DistinctBy(EventLinks.SubjectOf).Take(MaxIncidents);
     }
 
     /// <summary>Names a service that was removed; null if the timeline does not know it.</summary>
@@ -89,7 +124,8 @@ internal sealed class HistorySource(SwarmClients swarm, ChartSource live, TimePr
         var marks = (await ListAsync(marked, cancellationToken)).Events
             .Where(happened => happened.First >= marked.Since)
             .Where(happened => happened is { Kind: Kind.Problem, IsFailure: true } || happened.User.Length > 0)
-            .Select(e => new ChartMark(range.To.Seconds - e.First.Seconds, e.Kind == Kind.Problem, e.Text));
+            .Select(e => new ChartMark(
+                range.To.Seconds - e.First.Seconds, e.Kind == Kind.Problem, EventSentences.Of(e)));
         var charts = key.Kind switch
         {
             _ when !range.IsLive => RangeCharts.Of(key.Kind, await ListAsync(key, range, cancellationToken), range),

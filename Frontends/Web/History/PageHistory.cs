@@ -11,11 +11,21 @@ public sealed partial record PageHistory(TimeRange Range, EventList Events)
 {
     public ChartSet Charts { get; init; } = new([]);
 
+    public EventSelection Selection { get; init; } = new();
+
     /// <summary>The last exit of a service's task that was a failure; null for none.</summary>
     public TimelineEvent? Failure { get; init; }
 
     /// <summary>The last release or change before it; null if the timeline has none.</summary>
     public TimelineEvent? ChangeBefore { get; init; }
+
+    /// <summary>The events that pass the filter, the newest first.</summary>
+    public IReadOnlyList<TimelineEvent> Selected() =>
+    [
+        .. Events.Events.Reverse()
+            .Where(Selection.Matches)
+            .OrderByDescending(happened => Range.EndsBefore(happened) ? happened.First : happened.Last),
+    ];
 
     /// <summary>A text without the clauses that only repeat the failure's exit status.</summary>
     public string WithoutFailure(string text)

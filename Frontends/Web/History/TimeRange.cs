@@ -64,6 +64,10 @@ public sealed record TimeRange
         return new TimeRange { From = from, To = end, At = at, Query = QueryOf(from, to, at) };
     }
 
+    /// <summary>The time up to now, for a query that has no URL.</summary>
+    public static TimeRange Last(TimeSpan length, DateTimeOffset now) =>
+        new() { From = (now - length).ToTimestamp(), To = now.ToTimestamp() };
+
     /// <summary>The parameters of a range around an event.</summary>
     public static string Around(TimelineEvent happened) =>
         QueryOf(happened.First - Margin.ToDuration(), happened.Last + Margin.ToDuration(), happened.Last);
@@ -73,6 +77,9 @@ public sealed record TimeRange
 
     public static string Format(Timestamp time) =>
         time.ToDateTime().ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
+
+    /// <summary>Whether an event goes on after the range. It is then listed at its start.</summary>
+    internal bool EndsBefore(TimelineEvent happened) => !IsLive && happened.Last > To;
 
     /// <summary>The range of a log subscription.</summary>
     internal void Limit(SubscribeLogsRequest request)
@@ -88,7 +95,7 @@ public sealed record TimeRange
         request.Options.Until = To;
     }
 
-    private static Timestamp? TimeOf(string? text)
+    internal static Timestamp? TimeOf(string? text)
     {
         const DateTimeStyles Utc = DateTimeStyles.AssumeUniversal;
         var isTime = DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, Utc, out var time);

@@ -86,8 +86,11 @@ internal sealed class LogEndpoint(SwarmClients swarm, Sessions sessions, ISwarmS
         await foreach (var batch in call.ResponseStream.ReadAllAsync(cancellationToken))
         {
             var view = store.Current;
-            var lines = batch.Messages.Select(message => LogLine.Of(message, view, time.GetUtcNow()));
+            var lines = batch.Messages.Where(message => message.Warning.Length == 0)
+                .Select(message => LogLine.Of(message, view, time.GetUtcNow()));
             var matches = lines.Where(line => line.Has(term)).Select(line => line.Shortened()).ToList();
+            var warnings = batch.Messages.Select(message => message.Warning).Where(text => text.Length > 0);
+            matches.AddRange(warnings.Select(LogLine.Notice));
             if (matches.Count > 0)
             {
                 await socket.WriteAsync(matches, cancellationToken);

@@ -41,6 +41,8 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, ChartSour
 
     private HistoryPages HistoryPages => new(_history, _problems);
 
+    private OverviewPages Overviews => new(store, swarm, _history, charts.Current, time);
+
     public async Task<PageContent> FindAsync(PageRequest request, CancellationToken cancellationToken)
     {
         var (view, leader, now) = (store.Current, store.Leadership.LeaderAddress, time.GetUtcNow());
@@ -48,7 +50,9 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, ChartSour
         var range = RangeOf(request);
         return request.Path.Split('/', StringSplitOptions.RemoveEmptyEntries) switch
         {
-            [] => await OfSwarmAsync(Overview.Of(view, leader), request, cancellationToken),
+            [] => await Overviews.OfSwarmAsync(Overview.Of(view, leader), request, cancellationToken),
+            ["projects"] => await Overviews.OfProjectsAsync(Overview.Of(view, leader), request, cancellationToken),
+            ["nodes"] => await Overviews.OfNodesAsync(Overview.Of(view, leader), cancellationToken),
             ["stacks", var name] => await OfStackAsync(view, StackLink.NameIn(name), request, cancellationToken),
             ["services", var id] when ServiceView.Of(view, id, now) is { } service =>
                 await OfServiceAsync(service, request, cancellationToken),
@@ -59,7 +63,8 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, ChartSour
             ["routes", var host] => await OfRouteAsync(view, host, request, cancellationToken),
             ["volumes"] => await OfVolumesAsync(view, cancellationToken),
             ["files"] => new PageContent("Secrets and configs", typeof(FilesPage), new() { ["Files"] = FileList.Of(view) }),
-            ["events"] => await HistoryPages.OfEventsAsync(range, cancellationToken),
+            ["events"] =>
+                await HistoryPages.OfEventsAsync(view, SubjectOf(request), range, request.Query, cancellationToken),
             ["backups"] when request.Stacks is null =>
                 await HistoryPages.OfBackupsAsync(view, range, now, cancellationToken),
             [var kind, var id] => await OfRemovedAsync(kind, id, request, cancellationToken),
@@ -67,41 +72,29 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, ChartSour
         };
     }
 
+    private static EventQuery SubjectOf(PageRequest request) =>
+        new() { Stack = Parameter(request, "stack"), Node = Parameter(request, "node") };
+
     private TimeRange RangeOf(PageRequest request) => TimeRange.Parse(request.Query, time.GetUtcNow());
 
     private async Task<PageContent> OfRemovedAsync(
         string kind, string id, PageRequest request, CancellationToken cancellationToken)
     {
         var range = RangeOf(request);
-        var page = range.IsLive ? null : await HistoryPages.OfRemovedAsync(kind, id, range, cancellationToken);
-        return page ?? NotFound;
+        if (range.IsLive)
+        {
+            return NotFound;
+        }
+
+        return await HistoryPages.OfRemovedAsync(kind, id, range, request.Query, cancellationToken) ?? NotFound;
     }
 
     // A page that starts with problems, and keeps them current.
-    private static PageContent WithProblems(
+    internal static PageContent WithProblems(
         string title, Type component, PageProblems problems, Dictionary<string, object?> parameters)
     {
         parameters["Problems"] = problems;
         return new PageContent(title, component, parameters) { RefreshAfter = ProblemSource.Period };
-    }
-
-    private async Task<PageContent> OfSwarmAsync(
-        Overview overview, PageRequest request, CancellationToken cancellationToken)
-    {
-        var problems = await _problems.AllAsync(cancellationToken);
-        var incidents = await _history.IncidentsAsync(cancellationToken);
-        var page = WithProblems("Swarm", typeof(SwarmPage), problems, new()
-        {
-            ["Overview"] = overview,
-            ["Incidents"] = incidents,
-            ["IsDeployer"] = request.Stacks is not null,
-        });
-
-        // It counts all tasks.
-        return page with { IsCurrent = IsCurrentAsync };
-
-        async Task<bool> IsCurrentAsync(CancellationToken stop) =>
-            problems.IsSameAs(await _problems.AllAsync(stop)) && incidents.Equals(await _history.IncidentsAsync(stop));
     }
 
     private async Task<PageContent> OfStackAsync(
@@ -117,9 +110,12 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, ChartSour
 
         var problems = await _problems.OfStackAsync(name, cancellationToken);
         var isWatching = ulong.TryParse(Parameter(request, "release"), CultureInfo.InvariantCulture, out var watched);
+        var project = new ProjectSummary(name, stack.Services);
         return WithProblems(name, typeof(StackPage), problems, new()
         {
             ["View"] = stack,
+            ["Project"] = ProjectSummary.WithDetails([project], store.Current, request.Stacks, time.GetUtcNow())[0],
+            ["Usages"] = await charts.Current.ReadAsync(stack.Services),
             ["History"] = await _history.ReadAsync(new() { Stack = name }, RangeOf(request), cancellationToken),
             ["Store"] = view,
             ["IsOwn"] = isOwn,
@@ -135,10 +131,25 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, ChartSour
         var problems = await _problems.OfObjectAsync(id, cancellationToken);
         var subject = new EventSubject { Id = id, Name = service.Service.Spec.Annotations.Name };
         var isWell = problems.SeverityOf(id) is null;
+        var tab = ServiceTabs.Parse(Parameter(request, "tab"));
+        var range = RangeOf(request);
+        var history = tab switch
+        {
+            ServiceTabs.Logs or ServiceTabs.Settings => new PageHistory(range, new EventList()),
+            ServiceTabs.Events => await _history.BrowseAsync(
+                new() { Service = subject.Name }, range, EventSelection.Parse(request.Query), cancellationToken),
+            _ => await _history.OfServiceAsync(subject, isWell, range, cancellationToken),
+        };
+
+        // The charts add up the tasks that run.
+        var running = (ulong)service.Summary.LiveTasks.Count;
+        var tasks = running > 0 ? running : service.Service.Spec.Replicated?.Replicas ?? 1;
+        var limited = history.Charts.WithLimitsOf(service.Service.ActiveSpec().Task, tasks);
         var page = WithProblems(service.Summary.Name, typeof(ServicePage), problems, new()
         {
             ["View"] = service,
-            ["History"] = await _history.OfServiceAsync(subject, isWell, RangeOf(request), cancellationToken),
+            ["History"] = history with { Charts = limited },
+            ["Tab"] = tab,
             ["IsOperator"] = request.IsOperator,
         });
         return page with { RefreshAfter = UsageSampling.Period, RefreshAfterChange = HistoryDelay };
@@ -163,6 +174,8 @@ internal sealed class PageTable(ISwarmStore store, SwarmClients swarm, ChartSour
             ["View"] = node,
             ["History"] = history,
             ["Usage"] = usage,
+            ["DiskPercent"] =
+                request.Stacks is null ? await _history.DiskOfAsync(node.Node.Id, cancellationToken) : null,
             ["IsOperator"] = request.IsOperator,
         });
         return page with { RefreshAfter = UsagePeriod };

@@ -7,6 +7,9 @@ namespace SwarmOrleans.Web.Problems;
 /// <summary>A part of the managers' list of problems. Pages take every verdict on health from it.</summary>
 public sealed class PageProblems
 {
+    /// <summary>The most groups on one page.</summary>
+    public const int MaxShown = 100;
+
     private readonly ILookup<string, Problem> _byObject;
     private readonly ILookup<string, Problem> _byService;
     private readonly ILookup<string, Problem> _byStack;
@@ -24,6 +27,9 @@ public sealed class PageProblems
 
     /// <summary>The same by event.</summary>
     public IReadOnlyList<ProblemGroup> Groups => field ??= ProblemGroup.Of(Items);
+
+    /// <summary>The groups that are more than advice.</summary>
+    public IReadOnlyList<ProblemGroup> Faults => field ??= [.. Groups.Where(g => g.Severity != Severity.Advice)];
 
     /// <summary>What becomes a critical problem if it lasts.</summary>
     public IReadOnlyList<Problem> Pending { get; init; } = [];

@@ -7,8 +7,34 @@ namespace SwarmOrleans.Web.Stacks;
 /// <summary>What pages say about a release. Pure.</summary>
 internal static class ReleaseTexts
 {
-    public static string OutcomeOf(Release release) =>
-        release.Outcome == Outcome.RolledBack ? "rolled back" : release.Outcome.ToString().ToLowerInvariant();
+    public static string OutcomeOf(Release release) => release.Outcome switch
+    {
+        Outcome.Running => "in progress",
+        Outcome.RolledBack => "rolled back",
+        _ => release.Outcome.ToString().ToLowerInvariant(),
+    };
+
+    public static string NumbersOf(RunningRelease? running) =>
+        running?.Numbers.Count > 0 ? string.Join(" and ", running.Numbers) : "–";
+
+    /// <summary>Why the project is not simply at its newest release; empty if it is.</summary>
+    public static string NoteOf(ProjectSummary project)
+    {
+        const int MaxNamed = 3;
+        var notes = new List<string>();
+        if (project.Newest is { Outcome: not Outcome.Succeeded } newest)
+        {
+            notes.Add($"{newest.Number} {OutcomeOf(newest)}");
+        }
+
+        if (project.Running?.Changed is { Count: > 0 } changed)
+        {
+            var names = changed.Count > MaxNamed ? $"{changed.Count} services" : string.Join(", ", changed);
+            notes.Add($"{names} changed outside a release");
+        }
+
+        return notes.Count > 0 ? $"({string.Join("; ", notes)})" : "";
+    }
 
     /// <summary>The CSS class of the outcome.</summary>
     public static string ColorOf(Release release) => release.Outcome switch
@@ -19,7 +45,7 @@ internal static class ReleaseTexts
         _ => "stopping",
     };
 
-    /// <summary>As <c>Release 8, the rollback to 6, is running.</c></summary>
+    /// <summary>As <c>Release 8, the rollback to 6, is in progress.</c></summary>
     public static string Sentence(Release release)
     {
         var kind = release.RollbackTo > 0 ? $", the rollback to {release.RollbackTo}," : "";

@@ -1,7 +1,9 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Orchestration.Assessing;
+using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
+using SwarmOrleans.Web.Routes;
 using SwarmOrleans.Web.Tasks;
 using Kind = SwarmOrleans.Contracts.Hold.Types.Kind;
 using UpdateState = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
@@ -24,6 +26,19 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
     public ulong Desired => status.DesiredTasks;
 
     public Tally Tasks { get; init; } = new();
+
+    /// <summary>Those whose containers run, ready or not, as far as their nodes have reported.</summary>
+    public IReadOnlyList<SwarmTask> LiveTasks { get; init; } = [];
+
+    /// <summary>The names of the nodes that are down, and have its tasks.</summary>
+    public IReadOnlyList<string> DownNodes { get; init; } = [];
+
+    public IReadOnlyList<ServiceAddress> Addresses { get; init; } = [];
+
+    /// <summary>A task has ended, and its restart policy starts no other.</summary>
+    public bool HasGivenUp { get; init; }
+
+    public bool HasCompleted => Rest == "completed";
 
     public string Image => service.Spec.Task?.Container?.Image ?? "";
 
@@ -66,11 +81,17 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
         }
 
         var status = ReplicaCounts.Of(assessment);
+        var live = tasks.Where(task => task.HasLiveContainer()).ToList();
+        var nodes = tasks.Select(task => task.NodeId).Distinct().Select(view.Find<Node>).OfType<Node>();
         return new ServiceSummary(service, status)
         {
             Tasks = tally,
             Running = status.RunningTasks,
-            Rest = RestOf(assessment, tally),
+            Rest = RestOf(assessment, tally, live.Count),
+            LiveTasks = live,
+            DownNodes = [.. nodes.Where(TaskFacts.IsDown).Select(node => node.DisplayName())],
+            Addresses = ServiceAddress.Of(service, view.IngressConfig?.Spec),
+            HasGivenUp = assessment.Slots.Any(slot => slot.Task?.HasEnded() == true),
         };
     }
 
@@ -78,12 +99,12 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
     public static string StackOf(Service service) =>
         service.Spec.Annotations.Labels.GetValueOrDefault("com.docker.stack.namespace", "");
 
-    private static string? RestOf(ServiceAssessment assessment, Tally tally)
+    private static string? RestOf(ServiceAssessment assessment, Tally tally, int liveTasks)
     {
         var service = assessment.Service;
         if (assessment.FindHold(Kind.Stopped) is not null && tally[TaskCondition.Running] == 0)
         {
-            return "stopped";
+            return liveTasks > 0 ? "stopping" : "stopped";
         }
 
         if (tally.Total > 0 || service.PendingDelete)

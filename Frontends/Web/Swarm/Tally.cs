@@ -7,7 +7,7 @@ public sealed class Tally
 {
     private static readonly TaskCondition[] Shown =
         [TaskCondition.Running, TaskCondition.Starting, TaskCondition.Waiting, TaskCondition.Failed,
-            TaskCondition.Lost, TaskCondition.Stopping];
+            TaskCondition.Lost, TaskCondition.Stopping, TaskCondition.Stopped];
 
     private readonly int[] _counts = new int[Shown.Length + 1];
 

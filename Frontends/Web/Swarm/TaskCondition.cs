@@ -14,6 +14,9 @@ public enum TaskCondition
 
     Stopping,
 
+    /// <summary>Its container is stopped or paused until it is started.</summary>
+    Stopped,
+
     /// <summary>Its node has it and prepares or starts it.</summary>
     Starting,
 
@@ -54,7 +57,7 @@ public static class TaskConditions
             SlotPhase.Unknown => TaskCondition.Lost,
             SlotPhase.Ready => TaskCondition.Running,
             SlotPhase.Pending => TaskCondition.Waiting,
-            SlotPhase.Down => task.IsStopped() ? TaskCondition.Waiting : TaskCondition.Failed,
+            SlotPhase.Down => task.IsStopped() ? TaskCondition.Stopped : TaskCondition.Failed,
             _ => TaskCondition.Starting,
         };
     }

@@ -13,7 +13,7 @@ public sealed record TaskRow(SwarmTask Task, string Name, TaskCondition Conditio
     /// <summary>In the words of its agent or of a manager.</summary>
     public string Note => Task.Status?.Err is { Length: > 0 } error ? error : Condition switch
     {
-        TaskCondition.Waiting => Task.Status?.Message ?? "",
+        TaskCondition.Waiting or TaskCondition.Stopped => Task.Status?.Message ?? "",
         _ when IsLost => "its node or engine is down",
         _ when IsUnconfirmed => "its node is shutting down or starting",
         TaskCondition.Stopping => "stopping",

@@ -18,6 +18,8 @@ public sealed class ConsoleProjectTests : LabTest
             build: web
             restart: always
             ports: ["8000:80"]
+            mem_limit: 16m
+            cpus: 0.25
             environment: {DATABASE_URL: "postgres://shop:hunter2@db/shop", VERSION: $VERSION}
             volumes: ["./settings.json:/etc/shop/settings.json:ro"]
             depends_on: {migrate: {condition: service_completed_successfully}}
@@ -83,8 +85,13 @@ public sealed class ConsoleProjectTests : LabTest
 
         await ReadProblemsAsync(visit);
         await ReadServicesAsync(visit);
+        await SearchAndPauseAsync(visit);
+        await ReadChartsAsync(visit);
+        await StopAndStartAsync(visit);
         await RollBackAsync(visit);
-        foreach (var page in new[] { "Routes", "Volumes", "Backups", "Secrets and configs", "Events", "Audit" })
+        string[] pages =
+            ["Projects", "Nodes", "Routes", "Volumes", "Backups", "Secrets and configs", "Events", "Audit"];
+        foreach (var page in pages)
         {
             await visit.FollowAsync(page);
             await SurveyAsync(visit, page.Split(' ')[0]);
@@ -154,7 +161,7 @@ public sealed class ConsoleProjectTests : LabTest
     {
         await visit.FollowAsync("Swarm");
         await visit.FollowAsync("shop_worker");
-        await visit.ShowsAsync("<queue> has 9120 messages waiting");
+        await visit.ShowsOnFirstScreenAsync("#health", "<queue> has 9120 messages waiting");
         await SurveyAsync(visit, "service-failing", "console-service.png");
         await visit.FollowAsync("shop_worker.1");
         await SurveyAsync(visit, "task");
@@ -165,8 +172,12 @@ public sealed class ConsoleProjectTests : LabTest
 
         await visit.FollowAsync("shop");
         await visit.FollowAsync("shop_web");
+        await visit.FollowAsync("Settings");
         await visit.ShowsAsync("DATABASE_URL");
-        await visit.Page.ClickAsync("details.log summary");
+        Assert.DoesNotContain("hunter2", await visit.Page.GetContentAsync(), StringComparison.Ordinal);
+        await SurveyAsync(visit, "service-settings");
+        await Task.WhenAll(
+            visit.ShowsAsync("Follow"), visit.Page.EvaluateExpressionAsync("location.hash = 'log'"));
         await visit.ShowsLogInTimeOrderAsync(tasks: 2);
         await SurveyAsync(visit, "service");
         Assert.DoesNotContain("hunter2", await visit.Page.GetContentAsync(), StringComparison.Ordinal);
@@ -175,14 +186,83 @@ public sealed class ConsoleProjectTests : LabTest
         Assert.Matches(@"Z shop_web\.2 GET /cart\?item=<b>1</b> 200", file);
     }
 
+    private static async Task SearchAndPauseAsync(Visit visit)
+    {
+        const string Lines = "document.querySelector('#log pre').childElementCount";
+        await visit.Page.TypeAsync("#log [type=search]", "?ITEM=<b>");
+        await visit.Page.WaitForExpressionAsync("document.querySelector('#log mark')?.innerText === '?item=<b>'");
+        await visit.ShowsAsync("The search reads the last 10,000 lines");
+        Assert.Empty(await visit.Page.QuerySelectorAllAsync("#log pre span > b:not(:first-child), #log mark *"));
+
+        await visit.Page.Keyboard.PressAsync("Tab");
+        await visit.Page.Keyboard.PressAsync("Space");
+        var paused = await visit.Page.EvaluateExpressionAsync<int>(Lines);
+        await visit.ShowsAsync("Paused; there are new lines");
+        Assert.Equal(paused, await visit.Page.EvaluateExpressionAsync<int>(Lines));
+        await visit.Page.Keyboard.PressAsync("Space");
+        await visit.Page.WaitForExpressionAsync($"{Lines} > {paused}");
+    }
+
+    private async Task ReadChartsAsync(Visit visit)
+    {
+        const string Chart = "#chart-Memory svg";
+        const string Width = $"document.querySelector('{Chart}').viewBox.baseVal.width";
+        await visit.FollowAsync("Charts");
+        await visit.ChartsAsync("Memory .* present limit 2 × 16 MiB");
+        var box = await (await visit.Page.QuerySelectorAsync(Chart)).BoundingBoxAsync();
+        await MoveAsync(0.9m);
+        await visit.ShowsOnFirstScreenAsync("#chart-tip", "iB");
+        await SurveyAsync(visit, "service-charts", "console-charts.png");
+
+        await DragAsync();
+        Assert.InRange(await visit.Page.EvaluateExpressionAsync<double>(Width), 10, 55);
+        await visit.Page.Keyboard.PressAsync("Escape");
+        Assert.Equal(100, await visit.Page.EvaluateExpressionAsync<double>(Width));
+
+        await visit.FollowAsync("1h");
+        await visit.ChartsAsync("Memory peak");
+        await Task.WhenAll(visit.Page.WaitForNavigationAsync(), DragAsync());
+        Assert.Matches("tab=charts&from=.*&to=", visit.Page.Url);
+        await visit.PressAsync("Reset zoom");
+        Assert.Matches("tab=charts&range=1h", visit.Page.Url);
+
+        Task MoveAsync(decimal share) => visit.Page.Mouse.MoveAsync(box.X + (box.Width * share), box.Y + 80);
+
+        async Task DragAsync()
+        {
+            await MoveAsync(0.5m);
+            await visit.Page.Mouse.DownAsync();
+            await MoveAsync(1);
+            await visit.Page.Mouse.UpAsync();
+        }
+    }
+
+    private async Task StopAndStartAsync(Visit visit)
+    {
+        var status = $"curl -s -o /dev/null -w '%{{http_code}}' -H 'Host: shop.test' {Hosts[0].Address}/version";
+        await visit.FollowAsync("Stop…");
+        await visit.ShowsAsync("requests to shop.test will fail");
+        await SurveyAsync(visit, "stop");
+        await visit.PressAsync("Apply");
+        await visit.ShowsOnFirstScreenAsync(".head", "stopped");
+        await Client.UntilPrintsAsync(status, "503");
+
+        await visit.FollowAsync("Start…");
+        await visit.PressAsync("Apply");
+        await visit.ShowsAsync("2 of 2 running");
+        await Client.UntilPrintsAsync(status, "200");
+    }
+
     private async Task RollBackAsync(Visit visit)
     {
         await visit.FollowAsync("shop");
+        await visit.ShowsAsync("project, release 2");
         await SurveyAsync(visit, "stack", "console-stack.png");
         await visit.FollowAsync("Roll back to 1…");
         await SurveyAsync(visit, "rollback");
         await visit.PressAsync("Roll back");
         await visit.ShowsAsync("Release 3, the rollback to 1, has succeeded.");
+        await visit.ShowsAsync("project, release 3");
         await SurveyAsync(visit, "stack-rolled-back");
         await Client.UntilPrintsAsync($"curl -s -H 'Host: shop.test' {Hosts[0].Address}/version", "1");
     }

@@ -43,7 +43,9 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
         // Why a task waits, filter by filter.
         await visit.FollowAsync("trainer");
         await visit.ShowsAsync("Waiting for");
+        await visit.FollowAsync("Settings");
         await visit.ShowsAsync(ConsoleSwarm.Markup);
+        await visit.FollowAsync("Overview");
         await visit.FollowAsync("2 tasks");
         await visit.ShowsAsync("node.labels.gpu == yes");
         await visit.FitsOnAPhoneAsync();
@@ -53,8 +55,9 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
         await visit.FitsOnAPhoneAsync();
         await visit.FollowAsync("web");
         await visit.ShowsAsync("Service events");
+        await visit.FollowAsync("Charts");
         await visit.ChartsAsync("Memory [0-9.]+ MiB");
-        await visit.Page.ClickAsync("details.log summary");
+        await visit.FollowAsync("Logs");
         await visit.ShowsAsync(ConsoleSwarm.LogLine);
         await visit.ShowsLogInTimeOrderAsync(tasks: 4);
         await visit.Page.TypeAsync(".log input", "boots");
@@ -85,7 +88,7 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
         await visit.ShowsAsync("db-password");
         await visit.FitsOnAPhoneAsync();
         await visit.FollowAsync("Events");
-        await visit.ShowsAsync("service late was created");
+        await visit.ShowsAsync("Service late was created");
         await visit.FitsOnAPhoneAsync();
 
         // Last, because the managers list a service only after it has been down for a while.
@@ -105,10 +108,12 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
         await visit.ShowsAsync("2 of 2 running");
         await visit.Page.EvaluateExpressionAsync("document.querySelector('.acts input[type=number]').value = 3");
         await ActAsync(visit, () => visit.PressAsync("Scale…"), "1 task would start, 0 stop, 2 stay", "3 of 3 running");
+        await visit.FollowAsync("Settings");
         await visit.Page.EvaluateExpressionAsync("document.querySelector('.acts .long input[name=to]').value = 'registry.example/shop:1.5'");
         await ActAsync(visit, () => visit.PressAsync("Update…"), "3 tasks would start, 3 stop, 0 stay", "registry.example/shop:1.5");
         await ActAsync(visit, () => visit.FollowAsync("Roll back…"), "Roll shop back", "ana at the web console: roll shop back: done");
         await ActAsync(visit, () => visit.FollowAsync("Restart…"), "3 tasks would start, 3 stop, 0 stay", "ana at the web console: restart the tasks of shop: done");
+        await visit.FollowAsync("Settings");
         await ActAsync(visit, () => visit.FollowAsync("Remove…"), "0 tasks would start, 3 stop, 0 stay", "Nodes");
         await visit.HidesAsync("shop");
 

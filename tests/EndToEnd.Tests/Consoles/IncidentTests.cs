@@ -118,6 +118,7 @@ public sealed class IncidentTests : LabTest
         var token = (await Manager.ShellAsync("swarmctl access create ana --role operator")).Trim();
         await using var visit = await Visit.OpenAsync(browser, $"{tunnel.Address}/login#{token}");
         await visit.ShowsAsync("Last failures");
+        await visit.ShowsAsync("power cut");
         await SurveyAsync(visit, "overview");
         await visit.FollowAsync("shop_web");
         await visit.FollowAsync("7d");
@@ -139,11 +140,14 @@ public sealed class IncidentTests : LabTest
         await visit.FollowAsync("shop_web");
         await TouchAsync("forever crash");
         await visit.ShowsAsync("crash loop");
-        await visit.ShowsAsync("Last change before it: release 7");
+        await visit.ShowsAsync("Last change before it: Release 7");
         await visit.ShowsAsync(Exception);
         var text = await visit.Page.EvaluateExpressionAsync<string>("document.body.innerText");
         Assert.True(text.AsSpan().Count("exit status 139") == 1, text);
+        await visit.ShowsOnFirstScreenAsync("#failure", Exception);
         await SurveyAsync(visit, "crash");
+        await visit.FollowAsync("Logs");
+        await visit.ShowsOnFirstScreenAsync("#log pre", Exception);
     }
 
     private static async Task ShowsIncidentAsync(Visit visit)
@@ -151,6 +155,7 @@ public sealed class IncidentTests : LabTest
         await visit.ShowsAsync(Exception);
         await visit.ShowsAsync("exit status 139");
         await visit.ShowsAsync("exit status 137, out of memory ×2");
+        await visit.ShowsAsync("power cut");
         await visit.ShowsAsync("500 GET shop.test/cgi-bin/cart");
         await visit.ChartsAsync("Memory peak 128 MiB");
         await visit.ChartsAsync("Errors in all 13");
@@ -163,7 +168,7 @@ public sealed class IncidentTests : LabTest
         await visit.Page.ScreenshotAsync($"{path}.png", new ScreenshotOptions { FullPage = true });
         if (isInManual && Environment.GetEnvironmentVariable("CONSOLE_PICTURES") is { Length: > 0 } folder)
         {
-            var top = new ScreenshotOptions { Clip = new() { Width = 1280, Height = 1500 } };
+            var top = new ScreenshotOptions { Clip = new() { Width = 1366, Height = 1500 } };
             await visit.Page.ScreenshotAsync(Path.Combine(folder, $"console-{name}.png"), top);
         }
 

@@ -19,7 +19,7 @@ internal sealed class Visit(IBrowserContext context, IPage page) : IAsyncDisposa
     {
         var context = await browser.CreateBrowserContextAsync();
         var page = await context.NewPageAsync();
-        await page.SetViewportAsync(new ViewPortOptions { Width = 1280, Height = 900 });
+        await page.SetViewportAsync(new ViewPortOptions { Width = 1366, Height = 768 });
         await page.GoToAsync(address);
         return new Visit(context, page);
     }
@@ -36,6 +36,16 @@ internal sealed class Visit(IBrowserContext context, IPage page) : IAsyncDisposa
             Assert.Fail($"{page.Url} never showed \"{text}\":\n{await page.EvaluateExpressionAsync<string>("document.body.innerText")}");
         }
     }
+
+    /// <summary>Waits until such an element has the text, and is in the window without scrolling.</summary>
+    public Task ShowsOnFirstScreenAsync(string selector, string text) => page.WaitForFunctionAsync(
+        """
+        (selector, text) => [...document.querySelectorAll(selector)].some(element =>
+            element.innerText.includes(text) && element.getBoundingClientRect().bottom + scrollY <= innerHeight)
+        """,
+        WaitOptions,
+        selector,
+        text);
 
     /// <summary>Waits until the page no longer shows that text.</summary>
     public Task HidesAsync(string text) => page.WaitForFunctionAsync("text => document.body && !document.body.innerText.includes(text)", WaitOptions, text);

@@ -10,9 +10,11 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Access;
+using SwarmOrleans.Control.Services;
 using SwarmOrleans.Control.Stacks;
 using SwarmOrleans.Silo.ControlApi;
 using SwarmOrleans.Silo.Explaining;
+using SwarmOrleans.Silo.Lifecycle;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Silo.Releasing;
 using SwarmOrleans.Silo.Users;
@@ -69,6 +71,7 @@ public abstract class ConsoleWorld : IAsyncLifetime
             control,
             new ExplainerService(World.Explanations, _planner),
             releases,
+            new LifecycleService(new ServiceCommandWrites(World.Store)),
             Problems,
             Logs);
         _console = WebConsole.Build(new WebConsoleOptions(new IPEndPoint(IPAddress.Loopback, 0), null), World.Store, manager, () => null, TimeProvider.System, NullLoggerFactory.Instance);

@@ -107,6 +107,30 @@ public sealed partial class DeployerConsoleTests : IAsyncLifetime
         Assert.DoesNotMatch("(?i)release", page);
     }
 
+    [Fact]
+    public async Task Projects_Stop_AndStart_AreOnlyTheirOwn()
+    {
+        await DeployAsync(_world.Grpc, "shop", "web:1");
+        await DeployAsync(_world.Admin, "news", "news:1");
+        var (_, page) = await SendAsync(_world.Browser, "GET", "/projects");
+        Assert.Matches(">shop<", page);
+        Assert.DoesNotMatch("news|(?i)backup", page);
+
+        foreach (var act in new[] { "stop", "start" })
+        {
+            AssertDenied("outside", await ActAsync("GET", "news_web", act));
+            AssertDenied("outside", await ActAsync("POST", "news_web", act));
+            Assert.Equal(HttpStatusCode.SeeOther, (await ActAsync("POST", "shop_web", act)).Status);
+        }
+
+        Task<(HttpStatusCode Status, string Text)> ActAsync(string method, string name, string act)
+        {
+            var service = _world.View.FindByName<Service>(name)!;
+            var form = $"act={act}&version={service.SpecVersion?.Index ?? 0}";
+            return SendAsync(_world.Browser, method, $"/services/{service.Id}/change?{form}", form);
+        }
+    }
+
     private static Symptom SymptomOf(string stack)
     {
         var subject = new ProblemObject { Type = Kind.Stack, Id = stack, Name = stack, Stack = stack };

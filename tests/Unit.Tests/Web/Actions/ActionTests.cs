@@ -83,6 +83,37 @@ public sealed partial class ActionTests : ConsoleWorld
         Assert.Contains(problem, await answer.Content.ReadAsStringAsync(Stop), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task StopAndStart_AreOfferedInTurn_AndDone()
+    {
+        var service = await World.CreateServiceAsync();
+        var (browser, _) = await LogInAsync();
+        var path = $"/services/{service.Id}";
+        foreach (var (act, other) in new[] { ("stop", "start"), ("start", "stop") })
+        {
+            var page = await PageAsync(browser, path);
+            Assert.Matches($"act={act}", page);
+            Assert.DoesNotMatch($"act={other}", page);
+
+            await DoAsync(browser, $"{path}/change", act);
+            Assert.Equal(act == "stop", Stored(service).IsStopped());
+        }
+    }
+
+    [Fact]
+    public async Task StopOfAJob_IsNotOffered_AndTheManagerRefusesIt()
+    {
+        var job = await World.CreateServiceAsync(
+            "once", spec => spec.ReplicatedJob = new ReplicatedJob { MaxConcurrent = 1, TotalCompletions = 1 });
+        var (browser, _) = await LogInAsync();
+        Assert.DoesNotMatch("act=(stop|start)", await PageAsync(browser, $"/services/{job.Id}"));
+
+        using var refused = await PostAsync(
+            browser, $"/services/{job.Id}/change", ("act", "stop"), ("version", $"{job.SpecVersion?.Index ?? 0}"));
+
+        Assert.Matches("is a job, which cannot be stopped", await refused.Content.ReadAsStringAsync(Stop));
+    }
+
     private Service Stored(Service service) => World.Store.Current.Find<Service>(service.Id)!;
 
     private static async Task DoAsync(HttpClient browser, string path, string act)

@@ -6,6 +6,24 @@ namespace SwarmOrleans.Tests.Unit.Web.Services;
 
 public sealed class ServicePageTests : ConsoleWorld
 {
+    [Theory]
+    [InlineData("", "summary events")]
+    [InlineData("tab=unknown", "summary events")]
+    [InlineData("tab=logs", "log")]
+    [InlineData("tab=charts&range=1h", "charts")]
+    [InlineData("tab=events", "events")]
+    [InlineData("tab=settings", "settings")]
+    [InlineData("range=1h", "summary log charts events")]
+    public async Task EachTab_HasItsOwnSections(string query, string expected)
+    {
+        var web = await World.CreateServiceAsync();
+        var page = await PageAsync((await LogInAsync()).Browser, $"/services/{web.Id}?{query}");
+
+        string[] sections = ["summary", "log", "charts", "events", "settings"];
+        var shown = sections.Where(id => page.Contains($"<section id=\"{id}\"", StringComparison.Ordinal));
+        Assert.Equal(expected, string.Join(' ', shown));
+    }
+
     [Fact]
     public async Task Page_ShowsMounts_AndTheNamesOfVariables_ButNoValue()
     {
@@ -21,7 +39,7 @@ public sealed class ServicePageTests : ConsoleWorld
             container.Secrets.Add(new SecretReference { SecretId = secret.Id, SecretName = "key", File = file });
         });
 
-        var page = await PageAsync((await LogInAsync()).Browser, $"/services/{service.Id}");
+        var page = await PageAsync((await LogInAsync()).Browser, $"/services/{service.Id}?tab=settings");
 
         Assert.Matches("(?s)>/certs<.*bind, read-only.*>/etc/ssl<.*>/run/secrets/key<.*/var/&lt;db&gt;.*>data<", page);
         Assert.Matches("(?s)>DEBUG<.*>PASSWORD<", page);
@@ -70,9 +88,9 @@ public sealed class ServicePageTests : ConsoleWorld
     public async Task Digest_IsShortened_AndWholeInItsTooltip()
     {
         var image = $"nginx:1@sha256:{new string('a', 64)}";
-        await World.CreateServiceAsync("web", spec => spec.Task.Container.Image = image);
+        var web = await World.CreateServiceAsync("web", spec => spec.Task.Container.Image = image);
 
-        var page = await PageAsync((await LogInAsync()).Browser, "/");
+        var page = await PageAsync((await LogInAsync()).Browser, $"/services/{web.Id}");
 
         Assert.Matches($"title=\"{image}\">nginx:1(<[^>]*>)+@sha256:a{{12}}<", page);
     }

@@ -37,8 +37,8 @@ public sealed partial class StackPageTests : ConsoleWorld
         var page = await PageAsync((await LogInAsync()).Browser, "/stacks/shop");
 
         Assert.Matches(
-            "(?s)>shop_web<.*>shop.test<.*>shop_data<.*local copy: later"
-                + ".*>succeeded<.*>web<.*Ship &lt;1&gt;.*rollback\\?to=1",
+            "(?s)>shop_web<.*>succeeded<.*>web<.*Ship &lt;1&gt;"
+                + ".*>shop.test<.*>shop_data<.*local copy: later",
             page);
         Assert.DoesNotContain("bank", page, StringComparison.Ordinal);
     }
@@ -77,7 +77,7 @@ public sealed partial class StackPageTests : ConsoleWorld
         Assert.Equal("web:1", Web.Spec.Task.Container.Image);
         var next = done.Headers.Location!.ToString();
         Assert.Contains(
-            "Release 4, the rollback to 1, is running.", await PageAsync(browser, next), StringComparison.Ordinal);
+            "Release 4, the rollback to 1, is in progress.", await PageAsync(browser, next), StringComparison.Ordinal);
 
         await EndAsync(Outcome.Failed, "shop_web: <crash>");
         Assert.Matches(
@@ -140,6 +140,48 @@ public sealed partial class StackPageTests : ConsoleWorld
 
         Assert.Contains("Ship &lt;1&gt;", page, StringComparison.Ordinal);
         Assert.DoesNotContain(Rollback, page, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ReleaseThatWasRolledBack_IsNeitherMarkedNorOffered()
+    {
+        await DeployAsync("1");
+        var good = Web.Spec.Task;
+        await World.CreateAsync(ControlWorld.TaskOf(Web, "t1", TaskState.Running));
+        await DeployAsync("2");
+        await EndAsync(Outcome.RolledBack);
+        await World.UpdateServiceAsync(Web, spec => spec.Task = good.Clone());
+
+        var page = await PageAsync((await LogInAsync()).Browser, "/stacks/shop");
+
+        Assert.Matches(@"(?s)project, release 1<.*\(2 rolled back\).*>\s*1\s*<[^>]*>running<.*rollback\?to=1", page);
+        Assert.DoesNotContain("rollback?to=2", page, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task RunningRelease_FollowsTheContainers()
+    {
+        var (browser, _) = await LogInAsync();
+        await DeployAsync("1");
+        await World.CreateAsync(ControlWorld.TaskOf(Web, "t1", TaskState.Running));
+        await DeployAsync("2");
+        Assert.Matches("project, release 1<", await PageAsync(browser, "/stacks/shop"));
+
+        await World.CreateAsync(ControlWorld.TaskOf(Web, "t2", TaskState.Running, slot: 2));
+        Assert.Matches("(?s)release 1 and 2<.*running in part", await PageAsync(browser, "/stacks/shop"));
+    }
+
+    [Fact]
+    public async Task Release_OutlastsScalingAndRestarts_ButNoOtherChange()
+    {
+        var (browser, _) = await LogInAsync();
+        await DeployAsync("1");
+        await World.UpdateServiceAsync(Web, spec => spec.Replicated.Replicas = 3);
+        await World.UpdateServiceAsync(Web, spec => spec.Task.ForceUpdate++);
+        Assert.Matches("(?s)project, release 1<.*>deployed<", await PageAsync(browser, "/stacks/shop"));
+
+        await World.UpdateServiceAsync(Web, spec => spec.Task.Container.Image = "web:9");
+        Assert.Matches("(?s)>project<.*shop_web changed outside a release", await PageAsync(browser, "/stacks/shop"));
     }
 
     private static VolumeClaim ClaimOf(string service, string volume) =>

@@ -7,6 +7,26 @@ namespace SwarmOrleans.Tests.Unit.Web.Swarm;
 public sealed class SwarmPageTests : ConsoleWorld
 {
     [Fact]
+    public async Task Projects_ComeFirst_AndAdviceLast()
+    {
+        await World.CreateServiceAsync("shop_web", s => s.Annotations.Labels["com.docker.stack.namespace"] = "shop");
+        await World.CreateAsync(NodeOf("n1", "alpha"));
+        Problems.Items =
+        [
+            new() { Id = "a", Object = new(), Severity = Problem.Types.Severity.Advice, Cause = "a-hint" },
+            new() { Id = "b", Object = new(), Severity = Problem.Types.Severity.Critical, Cause = "a-fault" },
+        ];
+        var (browser, _) = await LogInAsync();
+
+        Assert.Matches("(?s)>1 problem<.*<h2>Projects.*a-fault.*<h2>Nodes.*a-hint", await PageAsync(browser, "/"));
+        Assert.Matches("(?s)>shop<.*1 service not ready", await PageAsync(browser, "/projects"));
+        Assert.Matches("(?s)>alpha<.*>ready<", await PageAsync(browser, "/nodes"));
+
+        Problems.Items = [new Problem(Problems.Items[1]) { Kind = "quorum-lost" }];
+        Assert.Matches("(?s)state is unknown.*>shop<.*>unknown<", await PageAsync(browser, "/projects"));
+    }
+
+    [Fact]
     public async Task Page_ShowsNodes_Services_AndTheirTasks()
     {
         var web = await World.CreateServiceAsync("web", s => s.Replicated.Replicas = 2);
@@ -30,7 +50,7 @@ public sealed class SwarmPageTests : ConsoleWorld
         await World.CreateAsync(NodeOf("n1", "node-10"), NodeOf("n2", "node-2"));
 
         var overview = await PageAsync((await LogInAsync()).Browser, "/");
-        Assert.Matches("(?s)>shop<.*>shop_web<.*>No stack<.*>alone<.*>node-2<.*>node-10<", overview);
+        Assert.Matches("(?s)>shop<.*>shop_web<.*>No project<.*>alone<.*>node-2<.*>node-10<", overview);
     }
 
     [Fact]
