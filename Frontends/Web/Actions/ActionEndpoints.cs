@@ -96,7 +96,7 @@ internal sealed partial class ActionEndpoints(SwarmClients swarm, ISwarmStore st
             throw;
         }
 
-        await RecordAsync(name, act, "done");
+        await RecordAsync(name, act, act.Result);
         context.Response.StatusCode = StatusCodes.Status303SeeOther;
         context.Response.Headers.Location = act.Next;
     }

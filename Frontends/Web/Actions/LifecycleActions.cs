@@ -68,6 +68,7 @@ internal sealed class LifecycleActions(SwarmClients swarm, StoreView view, Servi
     private OperatorAction ActionOf(Command command, string what, string note, IReadOnlyList<string> warnings) => new()
     {
         What = what,
+        Result = "requested",
         Note = note,
         Warnings = warnings,
         ServiceId = service.Id,

@@ -16,6 +16,9 @@ internal sealed class OperatorAction
     /// <summary>The service whose history tells of it; empty for none.</summary>
     public string ServiceId { get; init; } = "";
 
+    /// <summary>What is recorded once the manager has accepted it.</summary>
+    public string Result { get; init; } = "done";
+
     /// <summary>Where to look afterwards.</summary>
     public required string Next { get; init; }
 

@@ -22,7 +22,6 @@
 
   const morphing = {
     morphStyle: "innerHTML",
-    ignoreActiveValue: true,
     callbacks: {
       // Preserve expanded sections, typed input and script-managed content.
       beforeAttributeUpdated: (name, node) => !(name === "open" && node.tagName === "DETAILS"),
@@ -77,7 +76,8 @@
       if (message.page) {
         const { from, cut, text } = message.page;
         html = html.slice(0, from) + text + html.slice(from + cut);
-        Idiomorph.morph(main, html, morphing);
+        // The option also skips the children of the focused element, which may be a chart.
+        Idiomorph.morph(main, html, { ...morphing, ignoreActiveValue: document.activeElement?.tagName === "INPUT" });
         tellTimes();
         document.dispatchEvent(new Event("rendered"));
       }
@@ -121,10 +121,13 @@
   }
 
   // The anchor of a section that is on another tab leads there.
+  const tabsOfAnchors = new Map([["log", "logs"], ["failed-requests", "logs"], ["all-events", "events"]]);
+
   function openTabOfAnchor() {
+    const anchor = location.hash.slice(1);
     const tab = [...document.querySelectorAll(".tabs a:not([aria-current])")]
-      .find(link => link.dataset.anchors?.split(" ").includes(location.hash));
-    if (location.hash && tab && !document.getElementById(location.hash.slice(1))) {
+      .find(link => link.dataset.tab === (tabsOfAnchors.get(anchor) ?? anchor));
+    if (anchor && tab && !document.getElementById(anchor)) {
       location.replace(tab.href + location.hash);
     }
   }

@@ -18,6 +18,8 @@
     notices = new Set();
     // Lines that have come while the view is paused.
     held = [];
+    // The times and elements of the others, in order.
+    shown = [];
     isCut = false;
     isClosed = false;
 
@@ -29,6 +31,7 @@
       this.term = log.querySelector("[type=search]")?.value;
       const parameters = new URLSearchParams(log.dataset.query);
       this.at = parameters.get("at");
+      this.isBeforeExit = parameters.has("before-exit");
       this.isLive = !parameters.has("range") && !parameters.has("from");
       if (this.term) {
         parameters.set("q", this.term);
@@ -40,6 +43,7 @@
       this.socket = new WebSocket(`${location.origin.replace("http", "ws")}/log${log.dataset.log}${query}`);
       this.socket.onmessage = event => this.receive(JSON.parse(event.data));
       this.socket.onclose = () => {
+        this.flush();
         this.isClosed = true;
         this.setFollowing(false);
       };
@@ -60,6 +64,7 @@
     }
 
     close() {
+      clearTimeout(this.timer);
       this.socket.onclose = null;
       this.socket.close();
     }
@@ -80,6 +85,13 @@
         this.isCut = true;
       }
 
+      // A burst comes in many small batches, and each would cost a layout.
+      this.timer ??= setTimeout(() => this.flush(), 100);
+    }
+
+    flush() {
+      clearTimeout(this.timer);
+      this.timer = null;
       this.pauseIfScrolledUp();
       this.show(this.follow ? this.follow.checked : this.isAtEnd);
       if (this.isComplete) {
@@ -143,14 +155,11 @@
       line.append(element("b", `${clock.format(new Date(at))} ${task}`), " ", ...highlighted(text, this.term));
       line.className = isError ? "error" : "";
       line.dataset.at = at;
-      let earlier = this.lines.lastElementChild;
-      while (earlier && earlier.dataset.at > at) {
-        earlier = earlier.previousElementSibling;
-      }
-
-      this.lines.insertBefore(line, earlier ? earlier.nextSibling : this.lines.firstChild);
-      if (this.lines.childElementCount > maxLines) {
-        this.lines.firstElementChild.remove();
+      const place = this.shown.findLastIndex(other => other.at <= at) + 1;
+      this.lines.insertBefore(line, this.shown[place]?.line ?? null);
+      this.shown.splice(place, 0, { at, line });
+      if (this.shown.length > maxLines) {
+        this.shown.shift().line.remove();
         this.isCut = true;
       }
     }
@@ -161,6 +170,12 @@
       const line = at && [...lines.children].findLast(child => new Date(child.dataset.at) <= new Date(at));
       line?.classList.add("at");
       lines.scrollTop = line ? line.offsetTop - lines.clientHeight / 2 : lines.scrollHeight;
+
+      // A process flushes its standard output as it exits, which must not push its error out of sight.
+      const error = this.isBeforeExit && this.shown.findLast(other => other.line.className === "error");
+      if (error && new Date(this.shown.at(-1).at) - new Date(error.at) < 1000) {
+        lines.scrollTop = error.line.offsetTop - lines.clientHeight / 2;
+      }
     }
   }
 

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Web.Charts;
 
-/// <summary>Adds limits to the charts of CPU and memory. The history keeps none, so they are the present ones.</summary>
+/// <summary>Adds the present limits to the charts of CPU and memory. The history keeps no earlier ones.</summary>
 internal static class ChartLimits
 {
     /// <summary>For the sum of so many tasks.</summary>

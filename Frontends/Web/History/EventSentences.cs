@@ -51,6 +51,10 @@ internal static partial class EventSentences
             text = Scaling().Replace(text, "the number of tasks changed from $1 to $2");
             text = NewImage().Replace(text, "the image changed from $1 to $2");
         }
+        else if (kind == Kind.Backup)
+        {
+            text = BackupId().Replace(text, OfBackup, count: 1);
+        }
 
         foreach (var (stored, shown) in Phrases)
         {
@@ -72,6 +76,22 @@ internal static partial class EventSentences
             ? $"a problem of {subject} has ended: {ProblemNames.Of(title.Groups["kind"].Value)}"
             : $"{subject} has a problem: ";
     }
+
+    private static string OfBackup(Match id)
+    {
+        var name = id.Groups["name"].Value;
+        var title = id.Groups["kind"].Value switch
+        {
+            "state" => "the cluster state",
+            "images" => "the image store",
+            "volumes" => $"volume {name}",
+            _ => $"bind mount {name[..Math.Max(0, name.LastIndexOf('-'))]}",
+        };
+        return id.Groups["wal"].Success ? $"{title} (continuous)" : title;
+    }
+
+    [GeneratedRegex(@"(?<= of )((?<kind>state|images)\b|(?<wal>wal/)?(?<kind>volumes|binds)/(?<name>[^/ ]+)/[^ :]+)")]
+    private static partial Regex BackupId();
 
     [GeneratedRegex("^(?<kind>[a-z-]+) of (?<subject>.+?)(: | has ended$)")]
     private static partial Regex ProblemTitle();

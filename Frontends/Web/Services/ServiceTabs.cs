@@ -9,15 +9,8 @@ internal static class ServiceTabs
     public const string Events = "events";
     public const string Settings = "settings";
 
-    /// <summary>A URL with one of a tab's anchors leads to that tab.</summary>
-    public static IReadOnlyList<(string Name, string Title, string Anchors)> All { get; } =
-    [
-        (Overview, "Overview", ""),
-        (Logs, "Logs", "#log #failed-requests"),
-        (Charts, "Charts", "#charts"),
-        (Events, "Events", "#events #all-events"),
-        (Settings, "Settings", "#settings"),
-    ];
+    public static IReadOnlyList<(string Name, string Title)> All { get; } =
+        [(Overview, "Overview"), (Logs, "Logs"), (Charts, "Charts"), (Events, "Events"), (Settings, "Settings")];
 
     public static string Parse(string name) => All.Any(tab => tab.Name == name) ? name : Overview;
 

@@ -20,7 +20,7 @@ public sealed record ProjectBackup(Timestamp? Time, string Note)
         var all = units.ToList();
         if (all.Count == 0)
         {
-            return new(null, "no data in volumes");
+            return new(null, "no known volumes");
         }
 
         if (view.Find<BackupTarget>(BackupTarget.RowId) is null)

@@ -48,14 +48,14 @@ public sealed record RunningRelease(IReadOnlyList<ulong> Numbers, IReadOnlyList<
             }
         }
 
+        var expected = releases.MaxBy(release => release.Number)!.Specs.Select(one => one.Spec.Annotations.Name);
+        changed.UnionWith(expected.Except(present.Select(summary => summary.Name)));
         matches.RemoveAll(found => found.Count == 0);
         if (matches.FirstOrDefault()?.Find(release => matches.TrueForAll(m => m.Contains(release))) is not { } whole)
         {
             return new([.. matches.Select(found => found[0].Number).Distinct().Order()], [.. changed]);
         }
 
-        var removed = whole.Specs.ExceptBy(present.Select(s => s.Service.Id), released => released.ServiceId);
-        changed.UnionWith(removed.Select(released => released.Spec.Annotations.Name));
         return new([whole.Number], [.. changed]);
     }
 

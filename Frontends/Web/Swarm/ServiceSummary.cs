@@ -27,7 +27,7 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
 
     public Tally Tasks { get; init; } = new();
 
-    /// <summary>Those whose containers run, ready or not, as far as their nodes have reported.</summary>
+    /// <summary>Those whose containers run, ready or not, on nodes that are not down.</summary>
     public IReadOnlyList<SwarmTask> LiveTasks { get; init; } = [];
 
     /// <summary>The names of the nodes that are down, and have its tasks.</summary>
@@ -81,17 +81,19 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
         }
 
         var status = ReplicaCounts.Of(assessment);
-        var live = tasks.Where(task => task.HasLiveContainer()).ToList();
         var nodes = tasks.Select(task => task.NodeId).Distinct().Select(view.Find<Node>).OfType<Node>();
+        var down = nodes.Where(TaskFacts.IsDown).ToDictionary(node => node.Id, node => node.DisplayName());
+        var reported = tasks.Where(task => task.HasLiveContainer()).ToList();
+        var live = reported.FindAll(task => !down.ContainsKey(task.NodeId));
         return new ServiceSummary(service, status)
         {
             Tasks = tally,
             Running = status.RunningTasks,
-            Rest = RestOf(assessment, tally, live.Count),
+            Rest = RestOf(assessment, tally, live.Count, reported.Count),
             LiveTasks = live,
-            DownNodes = [.. nodes.Where(TaskFacts.IsDown).Select(node => node.DisplayName())],
+            DownNodes = [.. down.Values],
             Addresses = ServiceAddress.Of(service, view.IngressConfig?.Spec),
-            HasGivenUp = assessment.Slots.Any(slot => slot.Task?.HasEnded() == true),
+            HasGivenUp = assessment.Slots.Any(slot => slot.Obstacle == SlotObstacle.NotRestarted),
         };
     }
 
@@ -99,12 +101,17 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
     public static string StackOf(Service service) =>
         service.Spec.Annotations.Labels.GetValueOrDefault("com.docker.stack.namespace", "");
 
-    private static string? RestOf(ServiceAssessment assessment, Tally tally, int liveTasks)
+    private static string? RestOf(ServiceAssessment assessment, Tally tally, int liveTasks, int reportedTasks)
     {
         var service = assessment.Service;
         if (assessment.FindHold(Kind.Stopped) is not null && tally[TaskCondition.Running] == 0)
         {
-            return liveTasks > 0 ? "stopping" : "stopped";
+            if (liveTasks > 0)
+            {
+                return "stopping";
+            }
+
+            return reportedTasks > 0 ? "stop unconfirmed" : "stopped";
         }
 
         if (tally.Total > 0 || service.PendingDelete)

@@ -57,8 +57,15 @@ public static class TaskConditions
             SlotPhase.Unknown => TaskCondition.Lost,
             SlotPhase.Ready => TaskCondition.Running,
             SlotPhase.Pending => TaskCondition.Waiting,
+            SlotPhase.Down when AwaitsEngine(task, view) => TaskCondition.Waiting,
             SlotPhase.Down => task.IsStopped() ? TaskCondition.Stopped : TaskCondition.Failed,
             _ => TaskCondition.Starting,
         };
     }
+
+    // A container that has stopped with its engine has no exit, and starts again by itself.
+    private static bool AwaitsEngine(SwarmTask task, StoreView view) =>
+        task.LivePhase() == ContainerLifecycle.Types.Phase.Stopped
+        && task.Lifecycle() is { StartedAt: not null, LastExit: null }
+        && view.Find<Service>(task.ServiceId)?.IsStopped() != true;
 }

@@ -216,6 +216,10 @@ public sealed class ConsoleProjectTests : LabTest
 
         await DragAsync();
         Assert.InRange(await visit.Page.EvaluateExpressionAsync<double>(Width), 10, 55);
+
+        // A chart that has the focus stays live.
+        const string Line = $"document.querySelector('{Chart} path').getAttribute('d')";
+        await visit.Page.WaitForExpressionAsync($"(window.drawn ??= {Line}) !== {Line}");
         await visit.Page.Keyboard.PressAsync("Escape");
         Assert.Equal(100, await visit.Page.EvaluateExpressionAsync<double>(Width));
 

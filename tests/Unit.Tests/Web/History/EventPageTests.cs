@@ -15,6 +15,7 @@ public sealed partial class EventPageTests : ConsoleWorld
     [Theory]
     [InlineData(Kind.Problem, "below-replicas of service web: it is down", "Service web has a problem: it is down")]
     [InlineData(Kind.Resolved, "oom-kills of node h0 has ended", "A problem of node h0 has ended: out of memory")]
+    [InlineData(Kind.Backup, "the backup of volumes/data/db.1 failed", "The backup of volume data failed")]
     [InlineData(Kind.Change, "2 → 3 tasks", "The number of tasks changed from 2 to 3")]
     [InlineData(Kind.Change, "task template changed", "The settings of its containers changed")]
     [InlineData(Kind.Decision, "task sko500531l0yfzc8vz5nx3of4: task: non-zero exit (1)", "A task: exit status 1")]
