@@ -16,11 +16,17 @@ internal sealed class OperatorAction
     /// <summary>The service whose history tells of it; empty for none.</summary>
     public string ServiceId { get; init; } = "";
 
+    /// <summary>What is recorded once the manager has accepted it.</summary>
+    public string Result { get; init; } = "done";
+
     /// <summary>Where to look afterwards.</summary>
     public required string Next { get; init; }
 
     /// <summary>More that one should know before.</summary>
     public string Note { get; init; } = "";
+
+    /// <summary>Those of an action that has no plan.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>The spec version that the plan is based on; 0 when that does not matter.</summary>
     public ulong Version { get; init; }

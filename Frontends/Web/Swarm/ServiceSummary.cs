@@ -1,7 +1,9 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Orchestration.Assessing;
+using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
+using SwarmOrleans.Web.Routes;
 using SwarmOrleans.Web.Tasks;
 using Kind = SwarmOrleans.Contracts.Hold.Types.Kind;
 using UpdateState = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
@@ -24,6 +26,19 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
     public ulong Desired => status.DesiredTasks;
 
     public Tally Tasks { get; init; } = new();
+
+    /// <summary>Those whose containers run, ready or not, on nodes that are not down.</summary>
+    public IReadOnlyList<SwarmTask> LiveTasks { get; init; } = [];
+
+    /// <summary>The names of the nodes that are down, and have its tasks.</summary>
+    public IReadOnlyList<string> DownNodes { get; init; } = [];
+
+    public IReadOnlyList<ServiceAddress> Addresses { get; init; } = [];
+
+    /// <summary>A task has ended, and its restart policy starts no other.</summary>
+    public bool HasGivenUp { get; init; }
+
+    public bool HasCompleted => Rest == "completed";
 
     public string Image => service.Spec.Task?.Container?.Image ?? "";
 
@@ -66,11 +81,19 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
         }
 
         var status = ReplicaCounts.Of(assessment);
+        var nodes = tasks.Select(task => task.NodeId).Distinct().Select(view.Find<Node>).OfType<Node>();
+        var down = nodes.Where(TaskFacts.IsDown).ToDictionary(node => node.Id, node => node.DisplayName());
+        var reported = tasks.Where(task => task.HasLiveContainer()).ToList();
+        var live = reported.FindAll(task => !down.ContainsKey(task.NodeId));
         return new ServiceSummary(service, status)
         {
             Tasks = tally,
             Running = status.RunningTasks,
-            Rest = RestOf(assessment, tally),
+            Rest = RestOf(assessment, tally, live.Count, reported.Count),
+            LiveTasks = live,
+            DownNodes = [.. down.Values],
+            Addresses = ServiceAddress.Of(service, view.IngressConfig?.Spec),
+            HasGivenUp = assessment.Slots.Any(slot => slot.Obstacle == SlotObstacle.NotRestarted),
         };
     }
 
@@ -78,12 +101,17 @@ public sealed class ServiceSummary(Service service, ListServiceStatusesResponse.
     public static string StackOf(Service service) =>
         service.Spec.Annotations.Labels.GetValueOrDefault("com.docker.stack.namespace", "");
 
-    private static string? RestOf(ServiceAssessment assessment, Tally tally)
+    private static string? RestOf(ServiceAssessment assessment, Tally tally, int liveTasks, int reportedTasks)
     {
         var service = assessment.Service;
         if (assessment.FindHold(Kind.Stopped) is not null && tally[TaskCondition.Running] == 0)
         {
-            return "stopped";
+            if (liveTasks > 0)
+            {
+                return "stopping";
+            }
+
+            return reportedTasks > 0 ? "stop unconfirmed" : "stopped";
         }
 
         if (tally.Total > 0 || service.PendingDelete)
