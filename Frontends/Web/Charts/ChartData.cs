@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Web.Charts;
@@ -61,8 +61,8 @@ public sealed class ChartData(string title, ChartUnit unit, params ChartLine[] l
 
         // A stored value has a point at each of its ends.
         var values = points.Chunk(RangeSeconds is null ? 1 : 2);
-        return JsonSerializer.Serialize(
-            values.Select(ends => new object[] { ends[0].Age, ends[^1].Age, unit.Format(ends[0].Value) }));
+        var readings = values.Select(ends => new JsonArray(ends[0].Age, ends[^1].Age, unit.Format(ends[0].Value)));
+        return new JsonArray([.. readings]).ToJsonString();
     }
 
     public string YOf(double value) => (100 - (value * 100 / Top)).ToString("0.#", CultureInfo.InvariantCulture);

@@ -25,9 +25,6 @@ public sealed record ServiceAddress(string Text, bool IsLink)
             return new ServiceAddress($"{route.Name} (ingress is off)", IsLink: false);
         }
 
-        var port = route.PlainHttp ? proxy.HttpPort : proxy.HttpsPort;
-        var isDefault = port == 0 || port == (route.PlainHttp ? 80 : 443);
-        var url = $"{(route.PlainHttp ? "http" : "https")}://{route.Host}{(isDefault ? "" : $":{port}")}{route.Path}";
-        return new ServiceAddress(url, IsLink: !route.Host.StartsWith('*'));
+        return new ServiceAddress(RouteUrls.Of(route, proxy), IsLink: !route.Host.StartsWith('*'));
     }
 }

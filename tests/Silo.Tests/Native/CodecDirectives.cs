@@ -15,6 +15,13 @@ namespace SwarmOrleans.Tests.Silo.Native;
 /// </summary>
 internal sealed class CodecDirectives : IServiceProvider
 {
+    private static readonly string[] Shipped =
+    [
+        "Orleans.Core", "Orleans.Core.Abstractions", "Orleans.Persistence.Memory", "Orleans.Runtime",
+        "Orleans.Serialization", "Orleans.Serialization.Abstractions",
+        "Silo", .. typeof(SiloHost).Assembly.GetReferencedAssemblies().Select(assembly => assembly.Name!),
+    ];
+
     private readonly HashSet<Type> _made = [];
     private readonly HashSet<Type> _visited = [];
     private readonly ServiceProvider _container;
@@ -57,8 +64,13 @@ internal sealed class CodecDirectives : IServiceProvider
 
     private static bool IsOverValueType(Type type) => Array.Exists(type.GenericTypeArguments, t => t.IsValueType);
 
-    private static bool IsOfProduct(Type type) =>
-        !AssemblyOf(type).Contains("Test", StringComparison.Ordinal) && type.GenericTypeArguments.All(IsOfProduct);
+    // Orleans' test host brings further assemblies.
+    private static bool IsOfProduct(Type type)
+    {
+        var assembly = AssemblyOf(type);
+        var isShipped = assembly.StartsWith("System.", StringComparison.Ordinal) || Shipped.Contains(assembly);
+        return isShipped && type.GenericTypeArguments.All(IsOfProduct);
+    }
 
     private static string AssemblyOf(Type type) => type.Assembly.GetName().Name!;
 
