@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -11,12 +12,17 @@ namespace SwarmOrleans.Silo.Features;
 /// <summary>The words in which a feature registers itself. Nothing is created before it is needed.</summary>
 internal static class FeatureServices
 {
+    private const DynamicallyAccessedMemberTypes RpcMembers = DynamicallyAccessedMemberTypes.PublicConstructors
+        | DynamicallyAccessedMemberTypes.PublicMethods
+        | DynamicallyAccessedMemberTypes.NonPublicMethods;
+
     /// <summary>
     /// Serves a gRPC service. Unless it is registered already, one instance is built from its constructor.
     /// </summary>
     /// <param name="services">The manager's services.</param>
     /// <param name="largestRequest">A limit in bytes in the place of the general one.</param>
-    public static void AddRpc<T>(this IServiceCollection services, int? largestRequest = null)
+    public static void AddRpc<[DynamicallyAccessedMembers(RpcMembers)] T>(
+        this IServiceCollection services, int? largestRequest = null)
         where T : class
     {
         services.TryAddSingleton<T>();

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
 using Microsoft.AspNetCore.Http;
@@ -45,6 +46,7 @@ internal sealed class PageRenderer(PageTable table, IServiceProvider services, I
         await context.Response.WriteAsync("<!DOCTYPE html>\n" + html, context.RequestAborted);
     }
 
+    [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "This assembly is compiled whole.")]
     private async Task<string> RenderAsync(Type component, Dictionary<string, object?> parameters)
     {
         await using var renderer = new HtmlRenderer(services, loggers);

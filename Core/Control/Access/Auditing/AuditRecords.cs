@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf;
 using Grpc.Core;
 using SwarmOrleans.Contracts;
@@ -128,6 +129,8 @@ public static class AuditRecords
     private static string ChannelTarget(string name) => Names.IsFileName(name) ? $"channel {name}" : "channel";
 
     // Not by the request's descriptor: that loads accessors for every field of the whole API, 7,000 types.
+    [UnconditionalSuppressMessage(
+        "Trimming", "IL2075", Justification = "Protobuf keeps these properties; package-smoke.sh reads a target.")]
     private static string? NameIn(StoreView view, IMessage request, ObjectKind kind)
     {
         var id = request.GetType().GetProperty($"{kind}Id")?.GetValue(request) as string;
