@@ -160,7 +160,8 @@ public sealed class ConsoleProjectTests : LabTest
     private async Task ReadServicesAsync(Visit visit)
     {
         await visit.FollowAsync("Swarm");
-        await visit.FollowAsync("shop_worker");
+        await visit.FollowAsync("service shop_worker");
+        await visit.HidesAsync("Reading…");
         await visit.ShowsOnFirstScreenAsync("#health", "<queue> has 9120 messages waiting");
         await SurveyAsync(visit, "service-failing", "console-service.png");
         await visit.FollowAsync("shop_worker.1");

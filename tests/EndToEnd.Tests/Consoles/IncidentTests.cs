@@ -138,6 +138,7 @@ public sealed class IncidentTests : LabTest
 
         await visit.FollowAsync("Swarm");
         await visit.FollowAsync("shop_web");
+        await visit.FollowAsync("Live");
         await TouchAsync("forever crash");
         await visit.ShowsAsync("crash loop");
         await visit.ShowsAsync("Last change before it: Release 7");
