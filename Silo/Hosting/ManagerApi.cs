@@ -50,18 +50,14 @@ internal static class ManagerApi
         });
 
         var app = builder.Build();
-        app.Use((context, next) =>
+        var router = new RpcRouter(app, app.Services.GetServices<RpcRegistration>());
+        app.Run(context =>
         {
             // Nothing lives as long as a call: no scope of services need be made for each.
             context.RequestServices = app.Services;
             ConnectionAdmission.ReleaseOnResponse(context);
-            return next(context);
+            return router.RouteAsync(context);
         });
-        foreach (var service in app.Services.GetServices<RpcRegistration>())
-        {
-            service.Map(app);
-        }
-
         return app;
     }
 
