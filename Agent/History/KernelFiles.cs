@@ -16,9 +16,10 @@ internal sealed class KernelFiles(string root)
         if (DirectoryOf("memory") is { } memory && DirectoryOf("cpuacct") is { } cpu)
         {
             var charged = Value($"{memory}/memory.usage_in_bytes");
-            var used = charged - Value($"{memory}/memory.stat", "total_inactive_file ");
+            var totals = Read($"{memory}/memory.stat");
+            var used = charged - ValueIn(totals, "total_inactive_file ");
             var counters = Counters(Value($"{cpu}/cpuacct.usage"), used, $"{memory}/memory.oom_control");
-            return WithHighWater(counters, $"{memory}/memory.max_usage_in_bytes", charged, Faulted(memory, "total_"));
+            return WithHighWater(counters, $"{memory}/memory.max_usage_in_bytes", charged, Faulted(totals, "total_"));
         }
 
         if (DirectoryOf("") is not { } all)
@@ -27,9 +28,10 @@ internal sealed class KernelFiles(string root)
         }
 
         var current = Value($"{all}/memory.current");
+        var stat = Read($"{all}/memory.stat");
         var cpuTime = Value($"{all}/cpu.stat", "usage_usec ") * 1000;
-        var unified = Counters(cpuTime, MemoryOf(all, current), $"{all}/memory.events");
-        return WithHighWater(unified, $"{all}/memory.peak", current, Faulted(all, ""));
+        var unified = Counters(cpuTime, MemoryOf(all, current, stat), $"{all}/memory.events");
+        return WithHighWater(unified, $"{all}/memory.peak", current, Faulted(stat, ""));
 
         // An init system in the container moves itself to a child of the container's cgroup.
         string? DirectoryOf(string controller) => groups.Find(f => f[1].Split(',').Contains(controller)) is [_, _, var path]
@@ -70,19 +72,18 @@ internal sealed class KernelFiles(string root)
     }
 
     // A huge page spans one page table. Only cgroup v2 counts their faults apart.
-    private long? Faulted(string cgroup, string prefix)
+    private static long? Faulted(string stat, string prefix)
     {
-        var stat = Read($"{cgroup}/memory.stat");
         var inHugePages = (ValueIn(stat, "thp_fault_alloc ") ?? 0) * (Environment.SystemPageSize / sizeof(long));
         return (ValueIn(stat, $"{prefix}pgfault ") + inHugePages) * Environment.SystemPageSize;
     }
 
     // Raspberry Pi OS disables the memory controller. As in docker stats, the usage is then 0.
-    private long? MemoryOf(string cgroup, long? current)
+    private long? MemoryOf(string cgroup, long? current, string stat)
     {
         if (current is not null)
         {
-            return current - Value($"{cgroup}/memory.stat", "inactive_file ");
+            return current - ValueIn(stat, "inactive_file ");
         }
 
         var controllers = Read($"{cgroup}/cgroup.controllers").Split();
