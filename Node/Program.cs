@@ -51,7 +51,6 @@ static async Task<int> RunAsync(Func<NodeOptions> parse, LogLevel level, Cancell
     await using var telemetry = Telemetry.Start("swarmd", level);
     try
     {
-        await UnpackedLibraries.RepairAsync(stopping.Token);
         await NodeProcess.RunAsync(parse(), telemetry.LoggerFactory, stopping.Token);
         return 0;
     }

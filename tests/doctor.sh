@@ -9,7 +9,7 @@ swarmd=${1:-artifacts/bin/Node/release}/swarmd control=${1:-artifacts/bin/Cli/re
 fake=$(ls /usr/lib/*/faketime/libfaketime.so.1) || { echo 'doctor: needs faketime: apt install faketime' >&2; exit 1; }
 work=$(mktemp -d)
 trap 'kill -KILL $(jobs -p) 2> /dev/null || true; rm -rf "$work"' EXIT
-export SWARM_SOCKET=$work/m1/swarmd.sock DOTNET_BUNDLE_EXTRACT_BASE_DIR=$work/unpacked FAKETIME_DONT_FAKE_MONOTONIC=1
+export SWARM_SOCKET=$work/m1/swarmd.sock FAKETIME_DONT_FAKE_MONOTONIC=1
 
 start() { # CLOCK NAME PORT [OPTION...]
   FAKETIME=$1 LD_PRELOAD=$fake "$swarmd" -d "$work/$2" --hostname "$2" --executor process --election-timeout 3000 --listen-remote-api "127.0.0.1:$3" "${@:4}" >> "$work/log" 2>&1 &

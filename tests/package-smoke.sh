@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Smoke-tests the programs inside the Debian package, the native swarmctl and the single-file swarmd: in a new swarm,
-# and on the stored state of each release. As root, after ./package linux-x64.
+# Smoke-tests the native programs inside the Debian package: in a new swarm, and on the stored state of each release.
+# As root, after ./package linux-x64.
 # Usage: tests/package-smoke.sh PACKAGE.deb
 set -euo pipefail
 # shellcheck source=tests/lib.sh
 . "$(dirname "$0")/lib.sh"
 isolate "$@"
 dpkg-deb -x "${1:?PACKAGE.deb}" "$work/root"
-export PATH=$work/root/usr/bin:$PATH DOTNET_BUNDLE_EXTRACT_BASE_DIR=$work/cache SWARM_SOCKET=$work/control.sock
+export PATH=$work/root/usr/bin:$PATH SWARM_SOCKET=$work/control.sock
 
 # The programs must not need an installed .NET.
 if dotnet=$(command -v dotnet); then mount -t tmpfs tmpfs "$(dirname "$(realpath "$dotnet")")"; fi
@@ -66,6 +66,11 @@ prints 0 '^(Remv|Inst docker)' plan_installation "$1" || fail 'the package displ
 echo 'ok: Docker Desktop stays'
 
 start new --listen-docker-api "unix://$work/docker.sock" --listen-web 127.0.0.1:4280 --listen-metrics 127.0.0.1:9324
+# An upgrade replaces the file. Everything below is then used for the first time.
+program=$work/root/usr/bin/swarmd
+cp "$program" "$work/swarmd"
+printf '#!/bin/sh\nexec %s "$@"\n' "$work/swarmd" | install /dev/stdin "$work/replacement"
+mv "$work/replacement" "$program"
 echo hidden | swarmctl secret create password > /dev/null
 read_secret hidden
 cat > "$work/stack.yml" << 'YAML'
@@ -91,29 +96,38 @@ await 'a route, through its redirect to HTTPS' \
 await 'the metrics of the route' \
   prints 1 '^swarm_route_requests_total.*page.localhost' get http://127.0.0.1:9324/metrics
 prints 0 root ps -o user= -p "$(cat "$work/new/worker/proxy.pid")" || fail 'the ingress proxy runs as root'
+swarmctl service rm page > /dev/null
+await 'the target in the audit log' prints 1 'RemoveService +service page ' swarmctl audit
+echo 'ok: new swarm, after its file was replaced'
+
+# Orleans needs most of its codecs only between two silos.
+swarmd -d "$work/second" --hostname m2 --executor process --listen-remote-api 127.0.0.1:4243 --stop-tasks-on-exit \
+  --join-addr 127.0.0.1:4242 --join-token "$(swarmctl cluster join-command manager | grep -o 'SWMTKN[^ ]*')" \
+  > "$work/second.log" 2>&1 &
+second=$!
+await 'a second silo' grep -q 'silo active' "$work/second.log"
+swarmctl service create --name everywhere --mode global --image none --command sleep --args 1000 > /dev/null
+for socket in "$SWARM_SOCKET" "$work/second/swarmd.sock"; do
+  await 'the usage of both tasks' prints 2 '^everywhere.*[KM]iB' swarmctl --socket "$socket" stats --tasks everywhere
+done
+kill "$second"
+wait "$second" || fail "the second manager exited with status $?"
 stop
-echo 'ok: new swarm'
+! grep -E 'missing native code|missing metadata|CodecNotFound' "$work"/*.log || fail 'code is missing'
+echo 'ok: grain calls'
 
 # The user is not in the group docker. Without an address flag, swarmd reads the machine's addresses.
 { cat /etc/group; echo 'docker:x:4242:'; } > "$work/group"
 mount --bind "$work/group" /etc/group
 home=$work/user
 install -d -o nobody "$home"
-HOME=$home DOTNET_BUNDLE_EXTRACT_BASE_DIR=$home setpriv --reuid nobody --regid nogroup --clear-groups \
+HOME=$home setpriv --reuid nobody --regid nogroup --clear-groups \
   swarmd -d "$home/state" --executor process --listen-docker-api "$home/docker.sock" > "$work/user.log" 2>&1 &
 daemon=$!
 await 'the node of an ordinary user' grep -q 'node is ready' "$work/user.log"
 prints 1 '^600$' stat -c %a "$home/docker.sock" || fail "the Docker API is open to the user's group"
 stop
 echo 'ok: ordinary user'
-
-# A power cut soon after an installation can leave these.
-for size in 0 500K; do
-  truncate --size "$size" "$work"/cache/swarmd/*/libe_sqlite3.so
-  start "cut-$size"
-  stop
-done
-echo 'ok: incomplete library'
 
 for archive in "$(dirname "$0")"/Testing/States/format-*.tar.gz; do
   format=$(basename "$archive" .tar.gz)

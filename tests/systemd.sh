@@ -166,17 +166,13 @@ install_package "$new"
 echo 'SWARMD_OPTIONS="--state-dir /srv/other"' > "$root/etc/default/swarmd"
 is "join notices another state directory" "$(guest swarmd join --token x 127.0.0.1:1 2>&1)" '*--state-dir /srv/other;*'
 : > "$root/etc/default/swarmd"
-guest mount --mkdir -t tmpfs -o noexec tmpfs /var/cache/swarmd
+guest mount --mkdir -t tmpfs -o noexec,size=4k tmpfs /var/cache/swarmd
 guest systemctl enable --quiet --now swarmd
-until_true 120 "a noexec cache is named" prints 'mounted noexec' guest journalctl -b -u swarmd
-echo DOTNET_BUNDLE_EXTRACT_BASE_DIR=/opt/cache > "$root/etc/default/swarmd"
-until_true 120 "and the remedy works" ready 1
-previous=$(daemon)
-guest mount -t tmpfs -o size=4k tmpfs /var/cache/swarmd
-fails install_package "$new" 2> /dev/null
-is "an upgrade with a full cache fails before it stops anything" "$(daemon)" "$previous"
+until_true 120 "it starts with a small noexec cache" ready 1
+install_package "$new"
+until_true 120 "and is upgraded" ready 1
 guest systemctl stop swarmd swarmd-net
-guest umount /var/cache/swarmd /var/cache/swarmd
+guest umount /var/cache/swarmd
 is "leave warns of the next boot" "$(guest swarmd leave --force 2>&1)" '*systemctl disable swarmd'
 install -D /dev/null "$root/srv/share/backup"
 guest mount --mkdir --bind /srv/share /var/lib/swarmd/backups

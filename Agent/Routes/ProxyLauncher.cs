@@ -23,14 +23,7 @@ internal sealed class ProxyLauncher(string stateDirectory, TimeProvider time)
         ["DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS"] = "1",
         ["DOTNET_GCgen0size"] = "800000",
         ["DOTNET_gcConcurrent"] = "0",
-        ["DOTNET_TieredPGO"] = "1",
         ["DOTNET_EnableDiagnostics"] = "0",
-
-        // By default, the runtime optimizes nothing while new methods keep being called: under load, for 20 seconds.
-        ["DOTNET_TC_CallCountingDelayMs"] = "0",
-
-        // 500, in hexadecimal: requests should not wait for optimized code as long as the rest of swarmd does.
-        ["DOTNET_TC_CallCountThreshold"] = "1F4",
     };
 
     private readonly string[] _program = DaemonLauncher.ProgramLine();

@@ -113,12 +113,7 @@ public sealed class TaskDatabase : ITaskDatabase
         }
         catch (TypeInitializationException e) when (e.GetBaseException() is DllNotFoundException)
         {
-            const string Variable = "DOTNET_BUNDLE_EXTRACT_BASE_DIR";
-            var directory = Environment.GetEnvironmentVariable(Variable) ?? "~/.net";
-            throw new IOException(
-                $"cannot load SQLite, which needs glibc 2.34 and is unpacked in {directory}; "
-                + $"if that is mounted noexec, set {Variable} to another directory",
-                e);
+            throw new IOException($"cannot load SQLite: {e.GetBaseException().Message}", e);
         }
     }
 

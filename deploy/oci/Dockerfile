@@ -9,5 +9,5 @@ RUN for program in ip iptables nft nsenter restic ssh; do command -v $program ||
   fi
 COPY swarmd swarmctl /usr/bin/
 COPY LICENSE THIRD-PARTY-NOTICES /usr/share/doc/swarmorleans/
-ENV DOTNET_BUNDLE_EXTRACT_BASE_DIR=/var/cache/swarmd SWARM_SOCKET=/run/swarmd.sock
+ENV SWARM_SOCKET=/run/swarmd.sock
 ENTRYPOINT ["/usr/bin/swarmd", "--executor", "docker", "--listen-control-api", "/run/swarmd.sock"]

@@ -21,10 +21,7 @@ copy_engine() {
 }
 
 configure_system() {
-  # Emulation is very slow at code that is rewritten while it runs.
-  local dotnet='DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCounting=0 DOTNET_gcConcurrent=0'
-  printf '[Manager]\nDefaultEnvironment=%s\n' "$dotnet" | put /etc/systemd/system.conf.d/emulation.conf
-  printf 'UsePAM no\nSetEnv %s\n' "$dotnet" | put /etc/ssh/sshd_config.d/lab.conf
+  echo 'UsePAM no' | put /etc/ssh/sshd_config.d/lab.conf
   ssh-keygen -q -t ed25519 -N '' -f "$lab/ssh-key"
   put /root/.ssh/authorized_keys < "$lab/ssh-key.pub"
 

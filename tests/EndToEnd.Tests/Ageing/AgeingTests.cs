@@ -58,9 +58,12 @@ public sealed class AgeingTests : LabTest
             SwarmdFlags = ["--listen-metrics", Gauges.MetricsAddress],
         };
         await StartAsync(options, "restic", "curl", "pgrep");
+
+        // The package's native program runs no startup hook.
+        var swarmd = BuiltPrograms.Find("Node", "swarmd");
         var script = $"""
             #!/bin/sh
-            DOTNET_STARTUP_HOOKS='{typeof(TestLab).Assembly.Location}' exec '{BuiltPrograms.Swarmd}' "$@"
+            DOTNET_STARTUP_HOOKS='{typeof(TestLab).Assembly.Location}' exec '{swarmd}' "$@"
             """;
         foreach (var host in Hosts)
         {

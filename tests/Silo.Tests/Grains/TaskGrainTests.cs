@@ -96,7 +96,7 @@ public sealed class TaskGrainTests : IAsyncLifetime, ITaskInspector
     {
         await _test.CreateAsync(Samples.NewService("many", replicas: 10_000));
         using var limit = StoreWaits.Limit();
-        while (_test.Store.Current.Tasks.OfService("many").Count() < 10_000)
+        while (_test.Store.Current.Tasks.OfService("many").Count < 10_000)
         {
             await _cluster.Grains.GetGrain<IServiceGrain>("many").ReconcileAsync().WaitAsync(limit.Token);
         }

@@ -52,6 +52,7 @@ leave_swarm() { # NODE-ID
   set -- --state-dir "$state" --executor "$(option --executor auto)"
   engine=$(option --engine-addr '')
   [ -z "$engine" ] || set -- "$@" --engine-addr "$engine"
+  # Up to 0.4.0, swarmd unpacks a library.
   export DOTNET_BUNDLE_EXTRACT_BASE_DIR=/var/cache/swarmd
   output=$(systemctl disable --quiet --now swarmd 2>&1) || fail "$output"
   [ -e "$state/certificates/swarm-node.crt" ] || return 0
