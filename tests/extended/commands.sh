@@ -1,0 +1,162 @@
+# shellcheck shell=bash disable=SC2034 # checks.txt uses the variables.
+# The variables and commands that checks.txt names.
+bin=artifacts/bin last_release=c165ff9 format_3=092538e format_2=9e8eb36
+machine_tools='clang debootstrap dnsmasq dpkg-scanpackages jq ssh-keygen systemd-nspawn'
+# networks/real-stack/image.sh builds its image from these.
+app_tools='nginx npm redis-server traefik'
+
+end_to_end() { "$bin"/EndToEnd.Tests/release/EndToEnd.Tests -failSkips "$@"; }
+older_engine() {
+  PATH=/usr/sbin:$PATH end_to_end -class '*.StockEngineTests' -class '*.DockerTests' -class '*.VolumeGuardTests' \
+    -class '*.NodeNetworkTests' -class '*.OciImageTests'
+}
+managers() {
+  end_to_end -trait Tier=Extended \
+    -class '*.TopologyTests' -class '*.HealTests' -class '*.BackupTests' -class '*.LeaveTests'
+}
+rare_cases() {
+  end_to_end -trait Tier=Extended -class '*.RootRotationTests' -class '*.QuorumTests' -class '*.InstalledNodeTests' \
+    -class '*.BareHostTests' -class '*.FaultCampaignTests' -class '*.LogTests' -class '*.ComposeScriptTests' \
+    -class '*.OffsiteBackupTests' -class '*.ServiceModeTests' -class '*.RenewalTests' \
+    -class '*.KilledUpTests' -class '*.StackFailoverTests' -class '*.ConsoleTests' -class '*.StartupTests' \
+    -class '*.OverlayNetworkTests' -class '*.ComposeUpTests'
+}
+bind_backups() { end_to_end -showLiveOutput -class '*.BindBackupTests' -class '*.LostServerTests'; }
+offsite_backups() {
+  end_to_end -showLiveOutput -class '*.DatabaseBackupTests' -class '*.BackupModeTests' -class '*.BackupFaultTests'
+}
+backup_dumps() {
+  tests/unpack-mariadb.sh artifacts/mariadb &&
+    end_to_end -showLiveOutput -class '*.DumpExampleTests' -class '*.DumpCommandTests' -method- '*.EarlierRelease_*'
+}
+backup_presets() {
+  tests/unpack-mariadb.sh artifacts/mariadb &&
+    micromamba create -qy -p "$PWD/artifacts/postgres-18" -c conda-forge postgresql=18 &&
+    end_to_end -showLiveOutput -class '*.DumpPresetTests'
+}
+backup_table() {
+  tests/unpack-mariadb.sh artifacts/mariadb &&
+    tests/unpack-root.sh artifacts/roots/mariadb-11 trixie mariadb-server &&
+    tests/unpack-root.sh artifacts/roots/postgres-17 trixie postgresql-17{,-timescaledb,-pgvector} &&
+    tests/unpack-root.sh artifacts/roots/postgres-18 forky postgresql-18{,-timescaledb} &&
+    micromamba create -qy -p "$PWD/artifacts/postgres-13" -c conda-forge postgresql=13 &&
+    micromamba create -qy -p "$PWD/artifacts/mysql" -c conda-forge mysql-server=8 mysql-client=8 &&
+    end_to_end -showLiveOutput -class '*.TrialTableTests'
+}
+backup_uploads() {
+  PATH=${PATH#/usr/sbin:} OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -class '*.FilesBesideDumpTests'
+}
+backup_upgrade() {
+  with_release 53ae77b earlier_backups && with_release 8b273bb earlier_backups && with_release c165ff9 earlier_backups
+}
+postgres_upgrade() {
+  micromamba create -qy -p "$PWD/artifacts/postgres-18" -c conda-forge postgresql=18 &&
+    end_to_end -showLiveOutput -class '*.PostgresUpgradeTests'
+}
+continuous() {
+  micromamba create -qy -p "$PWD/artifacts/postgres-13" -c conda-forge postgresql=13 &&
+    micromamba create -qy -p "$PWD/artifacts/postgres-18" -c conda-forge postgresql=18 &&
+    end_to_end -showLiveOutput "$@"
+}
+earlier_backups() {
+  # Docker 20.10 cannot import an image with a stop signal.
+  PATH=${PATH#/usr/sbin:} OLD_SWARMD=$1/Node/release/swarmd \
+    end_to_end -showLiveOutput -method '*.DumpCommandTests.EarlierRelease_*'
+}
+patroni() {
+  tests/unpack-debian.sh artifacts/debian &&
+    end_to_end -showLiveOutput -class '*.PatroniFailoverTests' -class '*.PatroniRecoveryTests'
+}
+backup_series() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -class '*.OldManagerTests'; }
+compose() { end_to_end -class '*.ProjectFilesTests' && tests/networks/compose.sh; }
+# Seed 74 restarts the engine under a stopped service.
+differential() {
+  DIFFERENTIAL_SEEDS=${DIFFERENTIAL_SEEDS:-1-20,74,100-105} \
+    end_to_end -showLiveOutput -class '*.ComposeDifferentialTests'
+}
+settings() {
+  end_to_end -class '*.HostSettingsTests' -class '*.StartOrderTests' -class '*.ScheduledJobTests' &&
+    tests/networks/settings.sh
+}
+properties() {
+  local project file classes status=0
+  for project in tests/*.Tests; do
+    classes=()
+    while read -r file; do
+      classes+=(-class "*.$(basename "$file" .cs)")
+    done < <(grep -rlF --include '*.cs' '.Seeded()' "$project")
+    [ ${#classes[@]} -gt 0 ] || continue
+    project=${project#tests/}
+    PROPERTY_SEEDS=random CsCheck_Iter=${CsCheck_Iter:-1000} "$bin/$project/release/$project" "${classes[@]}" ||
+      status=1
+  done
+  return "$status"
+}
+recordings() { "$bin"/Recordings/release/recordings run --client "$(command -v docker)"; }
+compose_reader() {
+  [[ $(docker-compose version --short) != 1.* ]] || { echo "needs docker-compose 2 or later"; return 77; }
+  COMPOSE_REFERENCE=$(command -v docker-compose) "$bin"/Unit.Tests/release/Unit.Tests -failSkips \
+    -class '*.ComposeReferenceTests'
+}
+git_push() {
+  GIT_PUSHES=20 unshare --net sh -ec "ip link set lo up mtu 1500; sysctl -qw net.ipv4.tcp_wmem='4096 16384 87040'
+    exec $bin/Unit.Tests/release/Unit.Tests -failSkips -class '*.GitPushTests'"
+}
+proxy_nginx() {
+  NGINX_REQUESTS=3000 "$bin"/Unit.Tests/release/Unit.Tests -failSkips \
+    -class '*.NginxComparisonTests' -class '*.QuietGrpcTests'
+}
+route_guards() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -class '*.ProtectionTableTests'; }
+mixed_moves() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -class '*.MixedMoveTests'; }
+guard_upgrade() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.GuardUpgradeTests'; }
+project_upgrade() {
+  OLD_SWARMD=$1/Node/release/swarmd OLD_SWARMCTL=$1/Cli/release/swarmctl end_to_end -class '*.ProjectUpgradeTests'
+}
+mixed_clients() {
+  OLD_SWARMD=$1/Node/release/swarmd OLD_SWARMCTL=$1/Cli/release/swarmctl end_to_end -class '*.MixedClientTests'
+}
+team_builds() {
+  PATH=${PATH#/usr/sbin:} OLD_SWARMD=$1/Node/release/swarmd OLD_SWARMCTL=$1/Cli/release/swarmctl \
+    end_to_end -class '*.TeamBuildTests'
+}
+addresses() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.ManagerPathTests' -class '*.LastingAddressTests'; }
+node_paths() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.NodePathTests'; }
+lost_agent() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.LostAgentTests'; }
+job_upgrade() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.JobUpgradeTests'; }
+upgrade() { OLD=$1/Node/release/swarmd NEW=$PWD/$bin/Node/release/swarmd tests/upgrade.sh; }
+# tests/README.md says why these tests are excluded. This tree has a version of each.
+earlier_tests() {
+  tests/earlier-tests.sh "$last_release" "$bin"/EndToEnd.Tests/release/EndToEnd.Tests -failSkips -trait- Tier=Extended \
+    -method- '*.BareHostTests.Node_SaysWhatItLacks*' -class- '*.ApplicationCampaignTests' \
+    -method- '*.ConsoleTests.EachPage_*' -method- '*.ConsoleTests.EachAct_*'
+}
+earlier_guides() {
+  tests/earlier-tests.sh "$last_release" tests/run-extended --no-build guides releases backup lost-quorum
+}
+with_release() { # COMMIT COMMAND
+  local programs
+  programs=$(tests/build-release.sh "$1" programs) || return
+  PATH=/usr/sbin:$PATH "$2" "$programs"
+}
+takeover_26() {
+  tests/unpack-docker.sh artifacts/docker-26 trixie || return
+  PATH=$PWD/artifacts/docker-26/bin:$PATH tests/takeover/run.sh single locked three backup large
+}
+
+# Adds the package as the last argument. It is built for the first check that needs it.
+with_package() { # COMMAND...
+  if [ -z "${PACKAGE:-}" ]; then
+    ./package linux-x64 || return
+    PACKAGE=$PWD/artifacts/packages/swarmorleans_$(dotnet msbuild Node -getProperty:Version)_amd64.deb
+  fi
+  "$@" "$PACKAGE"
+}
+image() { PROGRAMS=$(dirname "$1")/linux-x64 tests/image.sh; }
+small_machines() { CORES=0.25 MEMORY=512 PROGRAMS=${1%/*}/linux-x64 tests/images/tutorial.sh; }
+kernel() { PACKAGE=$1 tests/kernel/run.sh; }
+package_upgrade() { BY_HAND=1 from_package "$1" tests/packaged/upgrade.sh "$2"; }
+from_package() { # COMMIT SCRIPT PACKAGE
+  local old
+  old=$(tests/build-release.sh "$1" package) || return
+  "$2" "$old" "$3"
+}
