@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Compares the ingress proxy with Traefik, Caddy and nginx over TLS, in a private network namespace. As root; needs those three, wrk, curl and openssl.
 #   benchmarks/routes.sh [ROUNDS [SECONDS]]
-# Every proxy is warmed up for the length of one round. The defaults take four minutes.
+# Each proxy's first three seconds are measured apart, and are its warm-up. The defaults take four minutes.
+# PROGRAMS names the folder of a package. EARLIER names that of another one to compare with, which warms up for longer.
 # The row log-off is the process of routes-5 with its access log turned off. With ONLY_LOG=1, only these two run.
 # With OLD_BUILT, the programs of an earlier release, it measures passwords instead, and needs only nginx of the three.
 # It then fails unless an open route has that release's rate within 5%, one with a password has 0.9 of the open one's,
@@ -12,7 +13,7 @@ set -euo pipefail
 . "$(dirname "$0")/../tests/lib.sh"
 isolate "$@"
 rounds=${1:-3} seconds=${2:-9} bin=${BUILT:-$(cd "$(dirname "$0")/../artifacts/bin" && pwd)} host=r1-1.bench.internal
-export PATH=$bin/Node/release:$bin/Cli/release:$PATH HOME=$work
+export PATH=${PROGRAMS:-$bin/Node/release:$bin/Cli/release}:$PATH HOME=$work
 cd "$work"
 guarded=guarded.bench.internal
 declare -A pids ports
@@ -108,7 +109,7 @@ compare() { # NAME OTHER
 }
 
 table_row() { # TITLE NAME RSS
-  printf '%-22s %21s %19s %19s %8s\n' "$1" "$(summary "$2" 1)" "$(summary "$2" 2)" "$(summary "$2" 3)" "$3"
+  printf '%-30s %21s %19s %19s %8s\n' "$1" "$(summary "$2" 1)" "$(summary "$2" 2)" "$(summary "$2" 3)" "$3"
 }
 
 require_ratio() { # NAME OTHER MINIMUM
@@ -145,7 +146,7 @@ compare_passwords() {
     for name in "${rows[@]}"; do measure_row "$name" >> "$name.results"; done
     rows=("${rows[2]}" "${rows[1]}" "${rows[0]}" guessed)
   done
-  printf '%-22s %21s %19s %19s\n' 'median (range)' requests/s 'p99 ms' 'CPU us/request'
+  printf '%-30s %21s %19s %19s\n' 'median (range)' requests/s 'p99 ms' 'CPU us/request'
   for name in earlier routes-5 password guessed; do table_row "$name" "$name" ''; done
   echo "RSS KiB: $(ps -o rss= -p "${pids[earlier]}") earlier, $(ps -o rss= -p "${pids[routes-5]}") now"
   require_ratio routes-5 earlier 0.95
@@ -187,10 +188,16 @@ YAML
   start caddy 8003 caddy run
 fi
 
+if [ "${EARLIER:-}" ]; then
+  others+=(earlier)
+  PATH=$EARLIER:$PATH start_swarm earlier 8006 1 5
+fi
+
 for name in routes-5 "${others[@]}"; do
   await "$name" curl -fsS --noproxy '*' --cacert cert.pem "https://$host:${ports[$name]}/"
-  measure "$name" "$seconds" > /dev/null
+  measure "$name" 3 > "$name-first.results"
 done
+[ -z "${EARLIER:-}" ] || measure earlier 30 > /dev/null
 stolen=$(stolen_ticks) began=$SECONDS
 for round in $(seq "$rounds"); do
   # Neither setting always runs first.
@@ -204,7 +211,7 @@ for round in $(seq "$rounds"); do
   for name in "${others[@]}"; do measure "$name" "$seconds" >> "$name.results"; done
 done
 
-printf '%-22s %21s %19s %19s %8s\n' 'median (range)' requests/s 'p99 ms' 'CPU us/request' 'RSS MiB'
+printf '%-30s %21s %19s %19s %8s\n' 'median (range)' requests/s 'p99 ms' 'CPU us/request' 'RSS MiB'
 for name in routes-5 log-off "${others[@]}"; do
   table_row "$name" "$name" $(($(ps -o rss= -p "${pids[$name]}") / 1024))
 done
@@ -213,6 +220,11 @@ if [ -z "${ONLY_LOG:-}" ]; then
   compare routes-5 traefik
   compare routes-5 caddy
   compare routes-5 nginx
+  compare routes-5-first nginx-first
+fi
+if [ "${EARLIER:-}" ]; then
+  compare routes-5 earlier
+  compare routes-5-first earlier-first
 fi
 
 # Rounds do not agree while a virtual machine waits for its host.
