@@ -20,6 +20,11 @@ internal sealed class DockerLogs(DockerClient client, Func<CancellationToken, Ta
     /// <exception cref="TaskException">There is no container, or its log driver cannot be read.</exception>
     public async IAsyncEnumerable<LogMessage> ReadAsync(LogSubscriptionOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        if (options is { Follow: true, AcceptsWarnings: true } && await OutageAsync(cancellationToken) is { } outage)
+        {
+            yield return new LogMessage { Warning = $"{outage}; the lines follow when it is back" };
+        }
+
         var isNew = false;
         if (options.Follow || _details is not { } details)
         {
@@ -61,6 +66,19 @@ internal sealed class DockerLogs(DockerClient client, Func<CancellationToken, Ta
 
     private static Task<MultiplexedStream.ReadResult> ReadAsync(MultiplexedStream output, byte[] buffer, CancellationToken cancellationToken) =>
         Errors.TranslateAsync(() => output.ReadOutputAsync(buffer, 0, buffer.Length, cancellationToken));
+
+    private async Task<string?> OutageAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Errors.TranslateAsync(() => client.System.PingAsync(cancellationToken));
+            return null;
+        }
+        catch (TaskException e)
+        {
+            return e.IsTemporary ? e.Message : null;
+        }
+    }
 
     // The engine ends the log of a container that has not started at once, although it is followed.
     private async Task<(ContainerInspectResponse Container, bool IsNew)> FindAsync(bool isFollowed, CancellationToken cancellationToken)

@@ -118,12 +118,25 @@ internal sealed class LogSubscription(
         catch (Exception e) when (e is TaskException or IOException or OperationCanceledException)
         {
             // The task is gone, or its runtime keeps no logs: the others' go on.
-            if (_saved is not null && !options.Follow && !cancellationToken.IsCancellationRequested)
+            if (!cancellationToken.IsCancellationRequested && NeedsWarning(runner, e))
             {
-                var warning = _saved.WarningOf($"the log of task {runner.Assigned.Id} is incomplete: {e.Message}");
+                var warning = new LogMessage
+                {
+                    Context = new LogContext { NodeId = nodeId },
+                    Warning = $"the log of task {runner.Assigned.Id} is incomplete: {e.Message}",
+                    IsUnavailable = e is TaskException { IsTemporary: true },
+                };
                 await _queue.AddAsync([warning], cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
+    }
+
+    private bool NeedsWarning(ILoggedTask runner, Exception failure)
+    {
+        var hasLog = runner.Status.State is TaskState.Starting or TaskState.Running
+            && runner.Assigned.DesiredState <= TaskState.Running
+            && failure is not OperationCanceledException;
+        return (_saved is not null && !_options.Follow) || (_options.AcceptsWarnings && hasLog);
     }
 }

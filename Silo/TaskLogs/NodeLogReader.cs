@@ -15,16 +15,20 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(5);
 
     private readonly LogPosition _position = new(time);
-    private readonly LogSubscriptionOptions _options = subscription.Options ?? new LogSubscriptionOptions();
+    private readonly LogSubscriptionOptions _options = new(subscription.Options ?? new()) { AcceptsWarnings = true };
     private long _lastHeard = time.GetTimestamp();
     private TimeSpan _pause = Retries.First;
     private bool _wasConnected;
     private string _id = "";
     private bool _hasWarned;
+    private string? _unavailable;
+
+    private bool AcceptsWarnings => subscription.Saved is not null || subscription.Options?.AcceptsWarnings == true;
 
     // Docker's clients expect the ID.
-    private string Name =>
-        subscription.Saved is null ? nodeId : store.Current.Find<Node>(nodeId)?.DisplayName() ?? nodeId;
+    private string Name => subscription.Saved is null ? nodeId : Hostname;
+
+    private string Hostname => store.Current.Find<Node>(nodeId)?.DisplayName() ?? nodeId;
 
     /// <summary>Reads into the queue until all is there, or for ever when the logs are followed.</summary>
     /// <returns>Why something is missing; null when nothing is.</returns>
@@ -35,7 +39,7 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
             var manager = FindManager();
             if (manager is not null && await TryReadAsync(manager, queue, cancellationToken))
             {
-                return null;
+                return _unavailable;
             }
 
             if (!_options.Follow && (manager is null || time.GetElapsedTime(_lastHeard) >= WaitTimeout))
@@ -43,10 +47,10 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
                 return _wasConnected ? $"node {Name} disconnected unexpectedly" : $"node {Name} is not available";
             }
 
-            if (subscription.Saved is not null && !_hasWarned && time.GetElapsedTime(_lastHeard) >= WaitTimeout)
+            if (AcceptsWarnings && !_hasWarned && time.GetElapsedTime(_lastHeard) >= WaitTimeout)
             {
                 _hasWarned = true;
-                var warning = $"node {Name} is not available; its lines follow when it is back";
+                var warning = $"node {Hostname} is not available; its lines follow when it is back";
                 await queue.AddAsync([SavedLogPlan.Warning(warning)], cancellationToken);
             }
 
@@ -55,15 +59,35 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
         }
     }
 
-    // Older agents and Docker engines know no end of a range.
-    private IReadOnlyList<LogMessage> InRange(IReadOnlyList<LogMessage> messages)
+    private List<LogMessage> ForClient(IReadOnlyList<LogMessage> messages)
     {
-        foreach (var message in messages.Where(message => message.Warning.Length > 0))
+        var wanted = new List<LogMessage>(messages.Count);
+        foreach (var message in messages)
         {
-            message.Warning = $"node {Name}: {message.Warning}";
+            if (message.Warning.Length == 0)
+            {
+                // Older agents and Docker engines know no end of a range.
+                if (_options.Until is not { } until || until.CompareTo(message.Timestamp) >= 0)
+                {
+                    wanted.Add(message);
+                }
+
+                continue;
+            }
+
+            message.Warning = $"node {Hostname}: {message.Warning}";
+            if (message.IsUnavailable && !_options.Follow && subscription.Saved is null)
+            {
+                _unavailable = $"node {Name} cannot read its logs, because its engine does not answer";
+            }
+
+            if (AcceptsWarnings)
+            {
+                wanted.Add(message);
+            }
         }
 
-        return _options.Until is { } until ? [.. messages.Where(m => until.CompareTo(m.Timestamp) >= 0)] : messages;
+        return wanted;
     }
 
     private string? FindManager()
@@ -95,7 +119,7 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
             await foreach (var messages in logs.ReadAsync(managerId, request, cancellationToken))
             {
                 (_lastHeard, _pause, _wasConnected) = (time.GetTimestamp(), Retries.First, true);
-                await queue.AddAsync(_position.Take(InRange(messages)), cancellationToken);
+                await queue.AddAsync(_position.Take(ForClient(messages)), cancellationToken);
                 _lastHeard = time.GetTimestamp();
             }
 

@@ -47,7 +47,7 @@ internal sealed class RangeReader(
         }
     }
 
-    public LogMessage WarningOf(string text) => new() { Context = new LogContext { NodeId = nodeId }, Warning = text };
+    private LogMessage WarningOf(string text) => new() { Context = new LogContext { NodeId = nodeId }, Warning = text };
 
     private async Task ReadAsync(ServiceLog log, LogQueue queue, CancellationToken cancellationToken)
     {

@@ -128,6 +128,10 @@ internal sealed class LogCommands
         {
             request.Saved = new SavedLogSelector();
         }
+        else
+        {
+            request.Options.AcceptsWarnings = true;
+        }
 
         return request;
     }

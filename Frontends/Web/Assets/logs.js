@@ -141,7 +141,8 @@
         return this.held.length ? "Paused; there are new lines." : "Paused.";
       }
 
-      return isEmpty && (this.term ? "No line has matched so far." : "No lines so far.");
+      const isUnread = [...this.notices].some(Boolean);
+      return isEmpty && !isUnread && (this.term ? "No line has matched so far." : "No lines so far.");
     }
 
     scope() {

@@ -81,6 +81,7 @@ internal sealed class LogEndpoint(SwarmClients swarm, Sessions sessions, ISwarmS
         LiveSocket socket, SubscribeLogsRequest request, string term, CancellationToken cancellationToken)
     {
         request.Options.Follow = true;
+        request.Options.AcceptsWarnings = true;
         request.Options.Tail = LogLine.Tail(term.Length > 0 ? LogLine.Depth : Lines);
         using var call = swarm.Logs.SubscribeLogs(request, cancellationToken: cancellationToken);
         await foreach (var batch in call.ResponseStream.ReadAllAsync(cancellationToken))

@@ -65,7 +65,10 @@ public sealed record ProjectSummary(string Name, IReadOnlyList<ServiceSummary> S
         }
 
         var active = Services.Where(service => service.Rest is null && service.Desired > 0).ToList();
-        var unready = active.Count(service => service.Running < service.Desired);
+
+        // A global service wants no task once its nodes are down.
+        var homeless = Services.Count(s => s is { Rest: null, Desired: 0, Mode: "global", DownNodes.Count: > 0 });
+        var unready = homeless + active.Count(service => service.Running < service.Desired);
         var stopped = Services.Count(service => service.Service.IsStopped());
         if (Newest?.Outcome == Release.Types.Outcome.Running)
         {

@@ -106,6 +106,7 @@ internal sealed class LogDownload(SwarmClients swarm, ISwarmStore store, TimePro
         SubscribeLogsRequest request, string term, NewestLines lines, CancellationToken cancellationToken)
     {
         request.Options.Tail = LogLine.Tail(LogLine.Depth);
+        request.Options.AcceptsWarnings = true;
         var deadline = (time.GetUtcNow() + ReadTimeout).UtcDateTime;
         var linesByTask = new Dictionary<string, int>();
         var gaps = new List<string>();

@@ -144,6 +144,26 @@ public sealed class LogBrokerTests : IDisposable
             client.Failure);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Warning_IsNoLineForDockersClients_AndAnEngineThatIsDownFailsTheRead(bool isUnavailable)
+    {
+        var agent = _world.Connect("n1", "m1");
+        var client = _world.Subscribe(new LogSelector { NodeIds = { "n1" } });
+        var batch = agent.Lines("a", "one");
+        var context = batch.Messages[0].Context;
+        batch.Messages.Add(new LogMessage { Context = context, Warning = "unread", IsUnavailable = isUnavailable });
+
+        _world.Thread.Finish(agent.Publish(batch, agent.End()));
+        _world.Thread.Settle();
+
+        Assert.True(agent.Heard[0].Options.AcceptsWarnings);
+        Assert.Equal(["one"], client.Lines);
+        Assert.True(client.Reading.IsCompleted);
+        Assert.Equal(isUnavailable, client.Failure?.Contains("its engine", StringComparison.Ordinal) == true);
+    }
+
     [Fact]
     [Covers("TestLogBrokerNoFollowNotYetRunningTask")]
     public void TaskThatDoesNotRunYet_HasNoLogs()

@@ -100,7 +100,7 @@ internal sealed class ComposeTopCommand(GlobalOptions globals, ProjectInput inpu
     private void Report(Row[] rows)
     {
         var listed = rows.Where(row => row.Live.Inspection?.Processes.Count > 0).Select(row => row.Name).ToHashSet();
-        var unknown = 0;
+        var unknown = new HashSet<string>();
         foreach (var row in rows)
         {
             var error = row.Live.Inspection?.ProcessesError ?? row.Live.Error;
@@ -108,7 +108,11 @@ internal sealed class ComposeTopCommand(GlobalOptions globals, ProjectInput inpu
             {
                 // A dead node keeps its replaced tasks for a day.
                 var isReplaced = !row.Task.ShouldRun() && listed.Contains(row.Name);
-                unknown += isReplaced ? 0 : 1;
+                if (!isReplaced)
+                {
+                    unknown.Add(row.Name);
+                }
+
                 var state = ContainerFacts.StateOf(row.Task);
                 StackReport.Warn(globals, [$"{row.Name} on {row.Node} is not listed (last state: {state}): {error}"]);
             }
@@ -118,9 +122,10 @@ internal sealed class ComposeTopCommand(GlobalOptions globals, ProjectInput inpu
             }
         }
 
-        if (unknown > 0)
+        if (unknown.Count > 0)
         {
-            throw new CommandException($"the processes of {unknown} of {rows.Length} tasks are not listed");
+            var replicas = rows.DistinctBy(row => row.Name).Count();
+            throw new CommandException($"the processes of {unknown.Count} of {replicas} replicas are not listed");
         }
     }
 

@@ -20,7 +20,9 @@ public sealed class LogCommandTests : CommandLineTest
         Logs.Say("gone", LogStream.Stdout, "no end");
         Assert.Equal("web.1@worker❯ hello\ngone@worker❯ no end", await DoAsync("service", "logs", "web"));
         Assert.Equal("web.1@worker❯ trouble\n", LastError);
-        Assert.Equal(new SubscribeLogsRequest { Selector = new LogSelector { ServiceIds = { service.Id } }, Options = new LogSubscriptionOptions() }, Logs.Request);
+        var selector = new LogSelector { ServiceIds = { service.Id } };
+        var options = new LogSubscriptionOptions { AcceptsWarnings = true };
+        Assert.Equal(new SubscribeLogsRequest { Selector = selector, Options = options }, Logs.Request);
     }
 
     [Fact]
