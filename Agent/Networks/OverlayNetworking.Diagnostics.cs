@@ -5,6 +5,7 @@ namespace SwarmOrleans.Agent.Networks;
 /// <content>The overlay checks of <c>swarmctl doctor</c>.</content>
 public sealed partial class OverlayNetworking
 {
+    private readonly OutboundNat _outboundNat = new();
     private string _daemonProblem = "";
 
     /// <summary>Checks connectivity to other nodes' routers, and DNS and a peer from inside running tasks.</summary>
@@ -22,10 +23,25 @@ public sealed partial class OverlayNetworking
         var checks = _state.Read((state, tasks) => TaskProbe.Choose(state, tasks, _processes.ToArray().ToDictionary(), seed)).ConvertAll(probe => probe.RunAsync(Time));
         report.Links.AddRange(await MeasureLinksAsync(peers, self, seed, cancellationToken));
         (report.CarriesNetworks, report.UsesMacvlan) = (true, self.IsMacvlan);
-        report.LacksOutboundNat = !self.IsMacvlan && await OutboundNat.IsMissingAsync(_shell, cancellationToken);
+        report.LacksOutboundNat = !self.IsMacvlan && await LacksOutboundNatAsync(self, cancellationToken);
 
         // A task that has ended meanwhile proves nothing.
         report.TaskChecks.AddRange((await Task.WhenAll(checks)).Where(check => HasTask(check.TaskId)));
+    }
+
+    private async Task<bool> LacksOutboundNatAsync(RouterSelf self, CancellationToken cancellationToken)
+    {
+        uint? firewall = null;
+        try
+        {
+            firewall = await RouterProbe.ReadVersionAsync(self);
+        }
+        catch (IOException)
+        {
+            // The rules are listed then.
+        }
+
+        return await _outboundNat.IsMissingAsync(_shell, firewall, cancellationToken);
     }
 
     // The suspected links, and a sample of the others.

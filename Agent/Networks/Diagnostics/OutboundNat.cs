@@ -1,7 +1,7 @@
 namespace SwarmOrleans.Agent.Networks;
 
 /// <summary>Detects that a firewall flush has deleted Docker's NAT rules, which Docker does not restore.</summary>
-internal static class OutboundNat
+internal sealed class OutboundNat
 {
     // Any source NAT outside our table counts, since an operator may provide it in place of Docker.
     // A legacy nat table is not visible to nft, and survives its flush.
@@ -9,14 +9,27 @@ internal static class OutboundNat
         [ -e /proc/sys/net/ipv4/conf/docker_gwbridge ] || exit 0
         ! grep -qsx nat /proc/self/net/ip_tables_names || exit 0
         rules=$(nft --terse list ruleset)
-        echo "$rules" | sed '/^table ip {{RouterTables.Name}} /,/^}/d' | grep -qiwE 'masquerade|snat' || echo missing
+        echo "$rules" | sed '/^table ip {{RouterTables.Name}} /,/^}/d' | grep -qiwE 'masquerade|snat' &&
+          echo present || echo missing
         """;
 
-    public static async Task<bool> IsMissingAsync(IShell shell, CancellationToken cancellationToken)
+    private long _presentAt = -1;
+
+    /// <param name="shell">Lists the rules.</param>
+    /// <param name="firewall">The version of the host's rules; null if that is unknown.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public async Task<bool> IsMissingAsync(IShell shell, uint? firewall, CancellationToken cancellationToken)
     {
+        if (firewall == _presentAt)
+        {
+            return false;
+        }
+
         try
         {
-            return (await shell.RunAsync(Script, cancellationToken)).Trim() == "missing";
+            var result = (await shell.RunAsync(Script, cancellationToken)).Trim();
+            _presentAt = result == "present" && firewall is { } version ? version : -1;
+            return result == "missing";
         }
         catch (NetworkException)
         {
