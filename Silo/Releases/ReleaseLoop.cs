@@ -24,7 +24,7 @@ public sealed class ReleaseLoop(ISwarmStore store, CollectRequests collect, IIdS
         var changed = new AsyncSignal();
         return LoopGroup.RunAsync(
             cancellationToken,
-            stop => store.FollowAsync(_ => changed.Set(), batch => Notice(batch, changed), stop),
+            stop => store.FollowAsync(_ => changed.Set(), batch => Notice(batch, changed), stop, ObjectKind.Release),
             stop => DecideAsync(changed, term, stop));
     }
 

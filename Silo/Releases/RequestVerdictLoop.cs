@@ -27,7 +27,8 @@ public sealed class RequestVerdictLoop(ISwarmStore store, CollectRequests collec
         var changed = new AsyncSignal();
         return LoopGroup.RunAsync(
             cancellationToken,
-            stop => store.FollowAsync(_ => changed.Set(), batch => Notice(batch, changed), stop),
+            stop => store.FollowAsync(
+                _ => changed.Set(), batch => Notice(batch, changed), stop, ObjectKind.Release, ObjectKind.Service),
             stop => WatchAsync(changed, term, stop));
     }
 

@@ -40,7 +40,7 @@ public sealed partial class CertificateSigningLoop(ISwarmStore store, IExternalS
     {
         try
         {
-            await foreach (var batch in store.WatchAsync(version, cancellationToken))
+            await foreach (var batch in store.WatchAsync(version, [ObjectKind.Node], cancellationToken))
             {
                 if (batch.Changes.Any(c => c.Kind == ObjectKind.Node && c.New is Node node && IsWaiting(node)))
                 {
