@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 
 namespace SwarmOrleans.Proxy;
 
@@ -12,7 +11,15 @@ internal sealed class SendBuffer : IDisposable
     public ReadOnlyMemory<byte> Written => _bytes.AsMemory(0, _length);
 
     /// <summary>Writes each character as one byte.</summary>
-    public void Write(ReadOnlySpan<char> text) => Encoding.Latin1.GetBytes(text, Extend(text.Length));
+    public void Write(ReadOnlySpan<char> text)
+    {
+        // Most pieces have a few characters, for which Encoding.Latin1 takes longer to start than to convert.
+        var bytes = Extend(text.Length);
+        for (var i = 0; i < text.Length; i++)
+        {
+            bytes[i] = text[i] <= byte.MaxValue ? (byte)text[i] : (byte)'?';
+        }
+    }
 
     public void Write(in ReadOnlySequence<byte> bytes) => bytes.CopyTo(Extend((int)bytes.Length));
 
