@@ -15,7 +15,8 @@ internal interface IDaemonLauncher
 internal sealed class DaemonLauncher(NetworkFiles files, IShell shell) : IDaemonLauncher
 {
     /// <summary>Runtime settings for a small heap and few threads. The systemd unit has the same.</summary>
-    public static readonly string[] Variables = ["DOTNET_GCgen0size=100000", "DOTNET_gcConcurrent=0", "DOTNET_EnableDiagnostics=0"];
+    public static readonly string[] Variables =
+        ["DOTNET_GCgen0size=100000", "DOTNET_gcConcurrent=0", "DOTNET_EnableDiagnostics=0"];
 
     private readonly string? _unit = Environment.GetEnvironmentVariable("SWARMD_NETWORK_UNIT");
 

@@ -17,7 +17,11 @@ internal static class ExplainCommands
     {
         var id = new Argument<string>("TASK");
         var limit = new Option<string>("--nodes") { Description = "number of nodes to show, at most 1000, best candidates first", DefaultValueFactory = _ => "20" };
-        var command = new Command("explain", "Show why a task does not run, or its health checks and processes") { id, limit };
+        var command = new Command("explain", "Show why a task does not run, or its health checks and processes")
+        {
+            id,
+            limit,
+        };
         command.SetAction(async (result, cancellationToken) =>
         {
             var maximum = Quantities.Whole("--nodes", result.GetValue(limit)!);

@@ -38,7 +38,8 @@ public sealed partial class ManagersFile(string path)
         var entries = managers.Select(m => new Entry(m.NodeId, m.Address)).OrderBy(e => e.NodeId, StringComparer.Ordinal).ToList();
         try
         {
-            DurableFile.Replace(path, JsonSerializer.SerializeToUtf8Bytes(entries, EntryJson.Default.ListEntry), OwnerOnly);
+            DurableFile.Replace(
+                path, JsonSerializer.SerializeToUtf8Bytes(entries, EntryJson.Default.ListEntry), OwnerOnly);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

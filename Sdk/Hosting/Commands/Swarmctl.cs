@@ -15,7 +15,8 @@ internal sealed class Swarmctl(SwarmResource swarm, SwarmPrograms programs)
     }
 
     /// <summary>Runs it and shows what it wrote, warnings included.</summary>
-    public async Task<ExecuteCommandResult> ExecuteAsync(IEnumerable<string> arguments, CancellationToken cancellationToken)
+    public async Task<ExecuteCommandResult> ExecuteAsync(
+        IEnumerable<string> arguments, CancellationToken cancellationToken)
     {
         var (succeeded, output, error) = await CaptureAsync(arguments, cancellationToken);
         return succeeded ? Shown(output + error) : CommandResults.Failure(error);
