@@ -34,7 +34,7 @@ public sealed class ApplicationCampaignTests : LabTest
         history.Note($"seed {seed}, {minutes} minutes");
         using var campaign = new CampaignRun(Lab, history);
 
-        await campaign.RunAsync(steps, duration);
+        await campaign.RunAsync(steps, duration, minutes >= MinutesForLongFaults ? Schedule.RequiredSteps : 0);
 
         Assert.True(history.Violations.Count == 0, $"seed {seed}:\n{string.Join('\n', history.Violations)}");
     }

@@ -29,17 +29,47 @@ internal sealed class BackupCheck(TestLab lab, Operator @operator, Ledger ledger
         });
         foreach (var backup in good)
         {
-            if (await FindFaultAsync(backup) is { } fault)
+            if (await FindFaultAsync($"--from-backup {backup.Id}", backup.Time.ToDateTimeOffset()) is { } fault)
             {
                 history.Violation($"backup {backup.Id[..8]} is listed as good, but {fault}");
             }
         }
     }
 
-    private async Task<string?> FindFaultAsync(BackupSnapshot backup)
+    /// <returns>The ranges of the continuous backups, once the last one is open.</returns>
+    public async Task<IReadOnlyList<WalRange>> UntilStreamingAsync()
+    {
+        IReadOnlyList<WalRange> ranges = [];
+        await history.ExpectAsync("the database is streamed", async () =>
+        {
+            var list = (await @operator.QueryAsync<ListBackupsResponse>("backup ls")).Single();
+            var point = list.Backups.FirstOrDefault(row => row.RecoveryPoint?.IsStreaming == true)?.RecoveryPoint;
+            ranges = point?.Ranges ?? [];
+            return ranges is [.., { IsOpen: true }];
+        });
+        return ranges;
+    }
+
+    /// <summary>Restores a time shortly before the end of each listed range.</summary>
+    public async Task RestorePointsAsync()
+    {
+        await lab.Swarm.UntilReadyAsync(lab.Hosts);
+        foreach (var range in await UntilStreamingAsync())
+        {
+            var start = range.Start.ToDateTimeOffset();
+            var time = start + ((range.End.ToDateTimeOffset() - start) * 0.9);
+            var text = time.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
+            if (await FindFaultAsync($"--before {text}", time) is { } fault)
+            {
+                history.Violation($"{text} is in a listed range, but {fault}");
+            }
+        }
+    }
+
+    private async Task<string?> FindFaultAsync(string choice, DateTimeOffset time)
     {
         var host = lab.Hosts[0];
-        var flags = $"--backup-of {Project.Volume} --from-backup {backup.Id} --node {host} --force --discard-former";
+        var flags = $"--backup-of {Project.Volume} {choice} --node {host} --force --discard-former";
         var restore = $"volume restore {Copy} {flags}";
 
         // A busy machine can be without a leader for a moment.
@@ -56,8 +86,8 @@ internal sealed class BackupCheck(TestLab lab, Operator @operator, Ledger ledger
             return $"PostgreSQL cannot read it: {result.StandardError}";
         }
 
-        var missing = ledger.OwedAt(backup.Time.ToDateTimeOffset());
-        history.Note($"backup {backup.Id[..8]} owes {missing.Count} orders");
+        var missing = ledger.OwedAt(time);
+        history.Note($"{choice} owes {missing.Count} orders");
         var rows = result.StandardOutput.Lines();
         missing.ExceptWith(rows.Select(line => long.Parse(line, CultureInfo.InvariantCulture)));
         return missing.Count > 0 ? $"it lacks {missing.Count} orders from before its time" : null;

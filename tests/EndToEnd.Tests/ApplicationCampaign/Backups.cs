@@ -12,12 +12,13 @@ internal sealed partial class Backups(TestLab lab, Operator @operator, Site site
 
     public string Target => Path.Combine(lab.Directory, "target");
 
-    public async Task EnableAsync()
+    public async Task EnableAsync(bool isContinuous)
     {
         var password = Path.Combine(lab.Directory, "password");
         await File.WriteAllTextAsync(password, "the campaign's password");
         Directory.CreateDirectory(Target);
-        await lab.Swarm.CtlAsync("backup", "enable", Target, "--password-file", password);
+        string[] flags = isContinuous ? ["--continuous"] : [];
+        await lab.Swarm.CtlAsync(["backup", "enable", Target, "--password-file", password, .. flags]);
     }
 
     public Task<bool> RestoreAsync() => @operator.RunAsync($"backup restore {Project.Name}");
@@ -60,7 +61,7 @@ internal sealed partial class Backups(TestLab lab, Operator @operator, Site site
         return true;
     });
 
-    [GeneratedRegex($@"Volume {Project.Volume}: (swapped back|restored backup \w+ of (?<time>\S+)) on")]
+    [GeneratedRegex($@"Volume {Project.Volume}: (swapped back|restored backup \S+ of (?<time>\S+)) on")]
     private static partial Regex Announcement();
 
     private bool IsNewSuccess(VolumeRestore row) =>

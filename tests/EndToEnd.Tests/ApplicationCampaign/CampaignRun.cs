@@ -51,10 +51,10 @@ internal sealed class CampaignRun : IDisposable
     /// <summary>Null in a lab without a worker, where the operator is alone.</summary>
     public Team? Team { get; }
 
-    public Task RunAsync(IEnumerable<Step> steps, TimeSpan duration) => WithClientsAsync(async () =>
+    public Task RunAsync(IEnumerable<Step> steps, TimeSpan duration, int minSteps) => WithClientsAsync(async () =>
     {
         var watch = Stopwatch.StartNew();
-        foreach (var step in steps.TakeWhile(_ => watch.Elapsed < duration))
+        foreach (var step in steps.TakeWhile((_, index) => index < minSteps || watch.Elapsed < duration))
         {
             if (!await RunStepAsync(step))
             {
@@ -65,6 +65,7 @@ internal sealed class CampaignRun : IDisposable
         if (Team is not null)
         {
             await Team.Crashes.AreInTheTimelineAsync();
+            await BackupCheck.RestorePointsAsync();
         }
 
         await BackupCheck.RunAsync();
@@ -91,9 +92,10 @@ internal sealed class CampaignRun : IDisposable
         {
             if (await Checks.SiteReturnsAsync())
             {
-                await Backups.EnableAsync();
+                await Backups.EnableAsync(isContinuous: Team is not null);
                 if (Team is not null)
                 {
+                    await BackupCheck.UntilStreamingAsync();
                     background.Add(Team.RunAsync(stop.Token));
                 }
 
@@ -196,6 +198,7 @@ internal sealed class CampaignRun : IDisposable
         switch (command)
         {
             case CommandKind.Release or CommandKind.FailingRelease or CommandKind.FailingMigration:
+            case CommandKind.ReleaseWithErrors:
                 return await _releases.ReleaseAsync(command);
             case CommandKind.Rollback:
                 return await _releases.RollBackAsync();
@@ -218,6 +221,9 @@ internal sealed class CampaignRun : IDisposable
                 return false;
             case CommandKind.ReplaceMachine:
                 await _machines.LoseAsync(target);
+                return false;
+            case CommandKind.Retire:
+                await _machines.TryEmptyAsync(target);
                 return false;
             case CommandKind.LoseAgent:
                 await LoseAgentAsync(target);
@@ -264,13 +270,18 @@ internal sealed class CampaignRun : IDisposable
             await _operator.ActivateAsync(target);
         }
 
+        if (command == CommandKind.Retire && !await _machines.FinishRetirementAsync(target))
+        {
+            return false;
+        }
+
         var needsDecision = command is CommandKind.Restore or CommandKind.Undo or CommandKind.ReplaceMachine;
         if (needsDecision && !await Checks.SiteReturnsWithRemediesAsync(_operator))
         {
             return false;
         }
 
-        if (command is CommandKind.ReplaceMachine or CommandKind.LoseAgent)
+        if (command is CommandKind.ReplaceMachine or CommandKind.LoseAgent or CommandKind.Retire)
         {
             await _machines.ReplaceAsync(target);
         }

@@ -84,8 +84,8 @@ internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch 
         async () => (await site.ReadAsync("migrations")).Contains(release));
 
     public Task HostIsEmptyAsync(Host host) => history.ExpectAsync(
-        $"{host}, whose drain exited with 0, runs no container",
-        async () => (await host.Engine.ContainersAsync()).Length == 0);
+        $"{host}, whose drain exited with 0, runs no container but the WAL receiver",
+        async () => (await ContainersAsync(host, [])).All(IsWalReceiver));
 
     public void DatabaseIsOn(IEnumerable<Host> expected, Host actual)
     {
@@ -107,6 +107,15 @@ internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch 
         return true;
     });
 
+    private static bool IsWalReceiver(string container) =>
+        container.Contains("pg_receivewal", StringComparison.Ordinal);
+
+    private static async Task<string[]> ContainersAsync(Host host, string[] flags)
+    {
+        const string Format = """{{.Label "com.docker.swarm.task.id"}} {{.Names}} {{.Status}} {{.Command}}""";
+        return (await host.Engine.DockerAsync(["ps", "--no-trunc", "--format", Format, .. flags])).Lines();
+    }
+
     private async Task RequireReleaseAsync(int release)
     {
         foreach (var host in lab.Managers)
@@ -124,14 +133,17 @@ internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch 
 
     private async Task RequireListedAsync(string[] flags)
     {
-        const string Format = """{{.Label "com.docker.swarm.task.id"}} {{.Names}} {{.Status}}""";
         var tasks = (await lab.Client.RunAsync("swarmctl", ["task", "ls", "--quiet", .. flags])).Lines();
+        var receivers = 0;
         foreach (var host in lab.Hosts)
         {
-            var containers = (await host.Engine.DockerAsync(["ps", "--format", Format, .. flags])).Lines();
-            if (containers.FirstOrDefault(container => !tasks.Contains(container.Split(' ')[0])) is { } unlisted)
+            foreach (var container in await ContainersAsync(host, flags))
             {
-                throw new LabException($"{host} has {unlisted}");
+                var isFirstReceiver = IsWalReceiver(container) && receivers++ == 0;
+                if (!isFirstReceiver && !tasks.Contains(container.Split(' ')[0]))
+                {
+                    throw new LabException($"{host} has {container}");
+                }
             }
         }
     }

@@ -30,6 +30,27 @@ internal sealed class Machines(TestLab lab, Operator @operator, History history)
         await lab.Swarm.UntilNodeAsync(host, NodeStatus.Types.State.Down);
     }
 
+    /// <summary>Begins or resumes a retirement, which stops before the leave, since the hosts have no ssh.</summary>
+    /// <returns>True if it has come that far.</returns>
+    public async Task<bool> TryEmptyAsync(Host host)
+    {
+        await @operator.RunAsync($"node retire {host} --ignore-dns");
+        return @operator.Transcript[^1].Output.Contains("has yet to leave", StringComparison.Ordinal);
+    }
+
+    /// <summary>Erases the host once the swarm has said that it may leave.</summary>
+    public async Task<bool> FinishRetirementAsync(Host host)
+    {
+        await lab.Swarm.UntilReadyAsync(lab.Hosts);
+        if (!await history.ExpectAsync($"{host} may leave", () => TryEmptyAsync(host)))
+        {
+            return false;
+        }
+
+        await LoseAsync(host);
+        return await history.ExpectAsync($"{host} is retired", () => @operator.RunAsync($"node retire {host}"));
+    }
+
     /// <summary>The new machine has the name and the address of the lost one.</summary>
     public async Task ReplaceAsync(Host host)
     {

@@ -105,6 +105,17 @@ internal static class Project
         Programs = ["busybox", "/usr/lib/postgresql/15/bin/psql"],
     };
 
+    /// <summary>With the tools of continuous backups.</summary>
+    public static LabImage StreamedPostgres { get; } = LabImage.Postgres with
+    {
+        Programs =
+        [
+            .. LabImage.Postgres.Programs,
+            "/usr/lib/postgresql/15/bin/pg_basebackup",
+            "/usr/lib/postgresql/15/bin/pg_receivewal",
+        ],
+    };
+
     /// <summary>Writes the source of a release, with the defect that its kind of command stands for.</summary>
     public static async Task WriteAsync(Host client, int release, CommandKind kind = CommandKind.Release)
     {
@@ -116,6 +127,11 @@ internal static class Project
         var crash = kind == CommandKind.FailingRelease ? "\nCMD [\"false\"]" : "";
         await client.WriteAsync($"{Name}/Dockerfile", Dockerfile + crash);
         var app = App.Replace("RELEASE", $"{(failsToMigrate ? UnmigratedRelease : release)}", StringComparison.Ordinal);
+        if (kind == CommandKind.ReleaseWithErrors)
+        {
+            app = app.Replace("psql", "psql --dbname misspelt", StringComparison.Ordinal);
+        }
+
         await client.WriteAsync($"{Name}/app", app, executable: true);
     }
 }

@@ -3,8 +3,14 @@ namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 /// <summary>The steps of a seed. Kinds are dealt like cards, so that even a short run meets many.</summary>
 internal static class Schedule
 {
+    /// <summary>That many steps of <see cref="WithLongFaults"/> include all its fixed commands.</summary>
+    public const int RequiredSteps = 5;
+
     private const string LongSuffix = ":long";
     private const int StepsPerLongFault = 6;
+
+    private static readonly CommandKind[] FixedCommands =
+        [CommandKind.LoseAgent, CommandKind.ReleaseWithErrors, CommandKind.Retire];
 
     private static readonly TimeSpan LongDuration = TimeSpan.FromSeconds(150);
     private static readonly TimeSpan NamedFaultDelay = TimeSpan.FromSeconds(5);
@@ -42,7 +48,7 @@ internal static class Schedule
         }
     }
 
-    /// <summary>The seed's steps, before every sixth a long fault on the database's host, and one lost agent.</summary>
+    /// <summary>The seed's steps, a long fault on the database's host before every sixth, and fixed commands.</summary>
     public static IEnumerable<Step> WithLongFaults(int seed)
     {
         // The first is certain to stop the site, so that every run has an outage.
@@ -58,7 +64,10 @@ internal static class Schedule
 
             if (index == 1)
             {
-                yield return OnTheDatabase(FaultKind.None, TimeSpan.Zero) with { Command = CommandKind.LoseAgent };
+                foreach (var fixedStep in FixedSteps(seed))
+                {
+                    yield return fixedStep;
+                }
             }
 
             yield return step;
@@ -72,7 +81,7 @@ internal static class Schedule
         var faults = new Queue<FaultKind>();
         while (true)
         {
-            var command = Deal(commands, random, CommandKind.LoseAgent);
+            var command = Deal(commands, random, FixedCommands);
             var isFaultItself = command is CommandKind.Reboot or CommandKind.ReplaceMachine;
             var fault = isFaultItself ? FaultKind.None : Deal(faults, random);
             if (command == CommandKind.None && fault == FaultKind.None)
@@ -92,6 +101,20 @@ internal static class Schedule
                 LastsUntilDown = silencesHost && random.Next(3) > 0,
                 FaultDuration = minimum + TimeSpan.FromMilliseconds(random.Next(1_000, 8_000)),
             };
+        }
+    }
+
+    // A release may succeed as untested while its database is down, so only the retirement meets a fault.
+    private static IEnumerable<Step> FixedSteps(int seed)
+    {
+        var calm = OnTheDatabase(FaultKind.None, TimeSpan.Zero);
+        var faulty = From(seed).Skip(StepsPerLongFault).First(step => step.Fault != FaultKind.None);
+        CommandKind[] commands = [.. FixedCommands];
+        new Random(seed).Shuffle(commands);
+        foreach (var command in commands)
+        {
+            var step = command == CommandKind.Retire ? faulty : calm;
+            yield return step with { Command = command, CommandHost = 0 };
         }
     }
 

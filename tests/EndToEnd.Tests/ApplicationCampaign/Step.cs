@@ -25,6 +25,12 @@ internal enum CommandKind
 
     /// <summary>Only swarmd stops on the database's host. Its data is restored elsewhere, and it is replaced.</summary>
     LoseAgent,
+
+    /// <summary>Its server starts, and answers every request with 500.</summary>
+    ReleaseWithErrors,
+
+    /// <summary>A host is retired, and an empty one joins in its place.</summary>
+    Retire,
 }
 
 internal enum FaultKind

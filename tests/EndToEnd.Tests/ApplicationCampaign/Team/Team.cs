@@ -18,6 +18,7 @@ internal sealed class Team(TestLab lab, Operator @operator, Site site, Ledger le
     public static LabOptions LabOptions { get; } = CampaignRun.LabOptions with
     {
         Hosts = 4,
+        Images = [Project.StreamedPostgres, Project.BaseImage],
         Uplinks = [Uplink.Flat, Uplink.Flat, Uplink.Flat, Uplink.Home],
         SwarmdFlags = ["--listen-web", ConsoleUser.Address, "--listen-docker-api", $"tcp://0.0.0.0:{DockerPort}"],
     };
