@@ -90,11 +90,6 @@ internal static class TaskSpecValidator
     private static void ValidateSwap(ResourceRequirements? resources)
     {
         var memory = resources?.Limits?.MemoryBytes ?? 0;
-        if (resources?.SwapBytes >= 0 && memory == 0)
-        {
-            throw UseCaseException.Invalid("memory swap: needs a memory limit");
-        }
-
         if (resources?.SwapBytes is { } swap && (swap < -1 || swap > long.MaxValue - memory))
         {
             throw UseCaseException.Invalid($"memory swap: {swap} must be a size in bytes, or -1 for unlimited");

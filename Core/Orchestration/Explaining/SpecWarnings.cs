@@ -18,6 +18,7 @@ public static class SpecWarnings
             UselessDelay("rollback", spec.Rollback),
             EndlessRun(spec),
             EndlessDrain(spec),
+            UselessSwapLimit(spec.Task?.Resources),
         ];
         return [.. warnings.OfType<string>()];
     }
@@ -58,6 +59,11 @@ public static class SpecWarnings
         return $"min-ready: {spec.MinReady} of {replicas} replicas must stay ready, so drains and rebalancing wait "
             + "indefinitely; add replicas, lower the minimum, or use the update order start-first";
     }
+
+    private static string? UselessSwapLimit(ResourceRequirements? resources) =>
+        resources is { SwapBytes: >= 0, Limits: null or { MemoryBytes: 0 } }
+            ? "memory swap: has no effect without a memory limit"
+            : null;
 
     private static string? UselessDelay(string field, UpdateConfig? config) =>
         config is { Parallelism: 0 } && config.Delay.Or(TimeSpan.Zero) is var delay && delay > TimeSpan.Zero

@@ -9,6 +9,16 @@ namespace SwarmOrleans.Tests.Unit.Orchestration.Explaining;
 /// <summary>Specs that are warned of, and that the warnings are true: the real reconciler is at work beside them.</summary>
 public sealed class SpecWarningsTests
 {
+    [Fact]
+    public void SwapLimit_IsWarnedOf_OnlyWithoutAMemoryLimit()
+    {
+        var spec = new ServiceSpec { Task = new TaskSpec { Resources = new() { SwapBytes = 1 << 30 } } };
+        Assert.Equal(["memory swap: has no effect without a memory limit"], SpecWarnings.Of(spec));
+
+        spec.Task.Resources.Limits = new() { MemoryBytes = 1 << 30 };
+        Assert.Empty(SpecWarnings.Of(spec));
+    }
+
     [Theory]
     [InlineData(2, 5, 5, false)]
     [InlineData(2, 5, 10, false)]

@@ -31,7 +31,6 @@ public sealed class UsageErrorTests : CommandLineTest
     [InlineData("compose -p a restart --rolling -t 1", "cannot be combined")]
     [InlineData("events --kind exit,crash", "--kind: \"crash\" must be one of exit, oom")]
     [InlineData("events --since 25:00", "time of day")]
-    [InlineData("service create --memory-swap 1g x", "needs a memory limit")]
     [InlineData("service create --memory-swappiness 101 x", "from 0 to 100")]
     [InlineData("cluster ls extra", "unexpected argument \"extra\"")]
     [InlineData("service update", "missing argument SERVICE")]
