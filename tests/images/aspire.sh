@@ -33,7 +33,7 @@ new_machine() { # NAME [TREE [PACKAGE-VERSION]]
   rm -rf "$machine"
   mkdir -p "$machine/home"
   cp -r "${2:-$root}/examples/guestbook" "$machine/"
-  sed -i "s/\"0.[34].0\"/\"${3:-$version}\"/" "$machine"/guestbook/Guestbook.AppHost/*.csproj
+  sed -i "/SwarmOrleans/s/\"[0-9.]*\"/\"${3:-$version}\"/" "$machine"/guestbook/Guestbook.AppHost/*.csproj
   echo "<configuration><packageSources><add key=\"swarm\" value=\"$lab/packages\" /></packageSources></configuration>" > "$machine/guestbook/nuget.config"
   for project in Api Migration Web; do dotnet restore "$machine/guestbook/$project" -r linux-x64 -v q; done
   dotnet restore "$machine/guestbook/Guestbook.AppHost" -v q
