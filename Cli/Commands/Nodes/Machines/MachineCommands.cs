@@ -11,7 +11,9 @@ namespace SwarmOrleans.Cli.Commands.Nodes;
 /// <summary>The commands that set machines up over ssh.</summary>
 internal static class MachineCommands
 {
-    private const string PackageHelp = "Debian package, or a folder with one for each architecture";
+    private const string PackageHelp =
+        "Debian package, folder with one for each architecture, or a release's HTTPS URL";
+
     public const string DestinationHelp = "ssh destination, [USER@]HOST[:PORT], as root or with passwordless sudo";
 
     public static Command Create(GlobalOptions globals)

@@ -35,6 +35,8 @@ internal sealed class MachineRun(TextWriter output, ContextStore contexts, Cance
 
     public Func<string, CancellationToken, Task<OutsideView>> Resolve { get; init; } = OutsideView.OfAsync;
 
+    public Downloads Downloads { get; init; } = new(() => new SocketsHttpHandler(), TimeProvider.System);
+
     /// <summary>Why <see cref="ConnectAsync"/> has failed, by URL.</summary>
     public Dictionary<string, string> Unreachable { get; } = [];
 
@@ -154,5 +156,7 @@ internal sealed class MachineRun(TextWriter output, ContextStore contexts, Cance
         {
             shell.Dispose();
         }
+
+        Downloads.Dispose();
     }
 }

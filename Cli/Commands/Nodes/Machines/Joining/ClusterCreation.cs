@@ -37,12 +37,12 @@ internal sealed class ClusterCreation(MachineRun run, string name, bool? encrypt
             throw new CommandException("NAME: must not be default, which is the context of the local socket");
         }
 
-        var files = PackageFile.In(packagePath);
-        _inventory.PackagePath = Path.GetFullPath(packagePath);
+        var source = await PackageSource.OpenAsync(run, packagePath);
+        _inventory.PackagePath = source.Location;
         _machines = await run.ConnectAsync(urls);
         if (_machines.Find(machine => machine.Facts.Architecture.Length > 0) is { } reader)
         {
-            _packages = Package.NewestOf(await Package.DescribeAsync(files, reader));
+            _packages = Package.NewestOf(await Package.DescribeAsync(await source.GetFilesAsync(_machines), reader));
         }
 
         MachineRun.Refuse(Obstacles());

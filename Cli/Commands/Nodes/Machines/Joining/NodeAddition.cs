@@ -23,7 +23,7 @@ internal sealed class NodeAddition(MachineRun run, SwarmAccess swarm, Inventory 
         run.GivenUrls.Add(url);
         run.SwarmUrls.Remove(url);
         run.Unreachable.Clear();
-        var files = packagePath is null ? null : PackageFile.In(packagePath);
+        var given = packagePath is null ? null : await PackageSource.OpenAsync(run, packagePath);
         var cluster = await swarm.ClusterAsync();
         if (string.IsNullOrEmpty(cluster.RootCa?.JoinTokens?.Worker))
         {
@@ -33,8 +33,8 @@ internal sealed class NodeAddition(MachineRun run, SwarmAccess swarm, Inventory 
         var machines = await run.ConnectAsync([url]);
         MachineRun.Refuse(run.Unreachable.Values);
         var machine = machines[0];
-        using var source = new SwarmPackage(run, inventory, await swarm.NodesAsync());
-        var packages = machine.Facts.Architecture.Length == 0 ? [] : await source.FindAsync(machine, files);
+        var source = new SwarmPackage(run, inventory, await swarm.NodesAsync());
+        var packages = machine.Facts.Architecture.Length == 0 ? [] : await source.FindAsync(machine, given);
         await CheckAsync(machine, packages, cluster.Id);
         await afterChecks(machine);
         if (run.IsDryRun)

@@ -4,22 +4,20 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Cli.Commands.Nodes;
 
 /// <summary>Finds the package of the build that the managers run, for a new machine.</summary>
-internal sealed class SwarmPackage(MachineRun run, Inventory inventory, List<Node> nodes) : IDisposable
+internal sealed class SwarmPackage(MachineRun run, Inventory inventory, List<Node> nodes)
 {
     private readonly string _running =
         nodes.MaxBy(node => node.ManagerStatus?.Leader)?.Description?.SwarmdVersion ?? "";
 
-    private DirectoryInfo? _download;
-
-    /// <summary>Among the given files; without any, at the context's last path, or else on a manager.</summary>
-    public async Task<List<Package>> FindAsync(Machine machine, List<PackageFile>? files)
+    /// <summary>Among the given files; without any, at the context's last source, or else on a manager.</summary>
+    public async Task<List<Package>> FindAsync(Machine machine, PackageSource? given)
     {
-        if (files is null)
+        if (given is null)
         {
             return [await RememberedAsync(machine) ?? await DownloadAsync(machine)];
         }
 
-        var all = await Package.DescribeAsync(files, machine);
+        var all = await Package.DescribeAsync(await given.GetFilesAsync([machine]), machine);
         var matching = all.FindAll(package => package.Build.IsReportedAs(_running));
         if (matching.Count > 0)
         {
@@ -36,18 +34,22 @@ internal sealed class SwarmPackage(MachineRun run, Inventory inventory, List<Nod
         return newest;
     }
 
-    public void Dispose() => _download?.Delete(recursive: true);
-
     private async Task<Package?> RememberedAsync(Machine machine)
     {
         try
         {
-            var packages = await Package.DescribeAsync(PackageFile.In(inventory.PackagePath), machine);
+            var source = await PackageSource.OpenAsync(run, inventory.PackagePath);
+            var packages = await Package.DescribeAsync(await source.GetFilesAsync([machine]), machine);
             return Package.For(machine.Facts, packages.FindAll(package => package.Build.IsReportedAs(_running)));
         }
-        catch (CommandException)
+        catch (CommandException e)
         {
-            // The user has never given a path here, or has deleted the files.
+            // Otherwise the user has never given a path here, or has deleted the files.
+            if (inventory.PackagePath.StartsWith("https://", StringComparison.Ordinal))
+            {
+                machine.Say($"Warning: the last {e.Message}");
+            }
+
             return null;
         }
     }
@@ -70,8 +72,7 @@ internal sealed class SwarmPackage(MachineRun run, Inventory inventory, List<Nod
             if (isManager && source.Facts.Architecture == architecture && hasBuild)
             {
                 source.Say("fetching its package");
-                _download = Directory.CreateTempSubdirectory("swarmctl-");
-                var path = Path.Combine(_download.FullName, "swarmorleans.deb");
+                var path = run.Downloads.PathFor("swarmorleans.deb");
                 await source.DownloadPackageAsync(path);
                 return (await Package.DescribeAsync(PackageFile.In(path), machine))[0];
             }

@@ -14,11 +14,11 @@ internal sealed class ClusterUpgrade(
     public static async Task<int> RunAsync(
         MachineRun run, UpgradeOptions options, Inventory inventory, SwarmAccess? selected)
     {
-        var files = PackageFile.In(options.PackagePath);
-        inventory.PackagePath = Path.GetFullPath(options.PackagePath);
+        var source = await PackageSource.OpenAsync(run, options.PackagePath);
+        inventory.PackagePath = source.Location;
         var machines = await SwarmMachines.FindAsync(run, options.Urls, inventory, selected);
         var reader = machines.MaxBy(machine => machine.Facts.HasPackage)!;
-        var packages = Package.NewestOf(await Package.DescribeAsync(files, reader));
+        var packages = Package.NewestOf(await Package.DescribeAsync(await source.GetFilesAsync(machines), reader));
         var swarm = SwarmMachines.SwarmOf(run, machines);
         await new ClusterUpgrade(run, swarm, options, machines, packages).RunAsync(inventory);
         return 0;

@@ -48,6 +48,11 @@ internal sealed class ModelSwarm : IDisposable
 
     public bool IsDryRun { get; set; }
 
+    /// <summary>If set, it is <c>--package</c> in place of a local file.</summary>
+    public string? Url { get; set; }
+
+    public ModelWebServer Web { get; } = new();
+
     public Func<Problem[]> Problems { get; set; } = () => [];
 
     public static string BuildIn(string package) => new Fields(package.Split('\n'), ':')["Version"];
@@ -148,19 +153,24 @@ internal sealed class ModelSwarm : IDisposable
         return replacement.RunAsync(name, SshUrl.Of(successor), PackageOf("0.4.0"));
     }
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    public void Dispose()
+    {
+        Web.Dispose();
+        Directory.Delete(_directory, recursive: true);
+    }
 
     private string PackageOf(string version)
     {
         var path = Path.Combine(_directory, $"{version}.deb");
         File.WriteAllText(path, PackageText(version));
-        return path;
+        return Url ?? path;
     }
 
     private MachineRun NewRun() => new(Output, Contexts, TestContext.Current.CancellationToken)
     {
         Time = Time,
         IsDryRun = IsDryRun,
+        Downloads = Web.Downloads,
         OpenShell = LogInAsync,
         OpenSwarm = _ => new LoopbackInvoker(new ModelMaintenance(this), new ModelManager(this))
         {
