@@ -21,8 +21,8 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
     private const string MigrationNote = "a rollback does not run it again";
     private const string CancellationNote = "its run has not begun, and is cancelled";
     private const string RunningNote = "it is still running, and a rollback neither interrupts it nor runs it again";
-    private const string LeavingNote = "it is still running, and is removed with its logs once it has ended";
-    private const string RemovalNote = "its logs are removed with it";
+    private const string LeavingNote = "it is still running, and is removed once it has ended";
+    private const string RemovalNote = "only its saved logs stay, which logs --since shows";
     private const string OlderManagerNote = "a rollback leaves it as it is until every manager is upgraded";
 
     private readonly HashSet<string> _oneShots = ReleaseRoles.OneShotsOf(view, target);
