@@ -83,7 +83,7 @@ touch "$work/terminal.log"
 for n in 1 2 3; do boot m$n 192.0.2.$n; done
 boot w1 192.0.2.9
 
-open_page operations/production.md
+open_page reference/installation/production.md
 follow; managers m1 1
 follow; follow; follow; managers m1 3
 follow
@@ -96,7 +96,7 @@ close_page
 
 case $1 in
   backup)
-    open_page operations/state-backups.md
+    open_page reference/backups/state-backups.md
     follow; await 'a backup on each manager' prints 3 '\.backup$' on m1 swarmctl cluster status
     follow; follow; follow
     destroy m1 m2 m3
@@ -106,7 +106,7 @@ case $1 in
     follow; follow; managers m4 3
     verify m4 2 ;;
   lost-quorum)
-    open_page operations/lost-quorum.md
+    open_page reference/machines/lost-quorum.md
     destroy m2 m3
     boot m4 192.0.2.4; boot m5 192.0.2.5
     await 'the loss of quorum' prints 0 'REACHABLE \*' on m1 swarmctl cluster status

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs docs/guides/previews.md on one host: previews come and go beside the main branch, and leave nothing behind.
+# Runs docs/reference/releases/previews.md on one host: previews come and go beside the main branch, and leave nothing behind.
 # As root, after a Release build. PREVIEWS sets their number, and AT_ONCE that of the concurrent jobs.
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -141,7 +141,7 @@ until_true 60 "a task's docker.sock serves the swarm after the restart" lists_se
 echo "  network daemon: $(guest grep -E '^(Rss|Pss):' "/proc/$(daemon)/smaps_rollup" | xargs)"
 
 echo '== firewalls'
-guest sh -c "$(grep '^nft ' "$repository/docs/concepts/networks.md")"
+guest sh -c "$(grep '^nft ' "$repository/docs/reference/networks/networks.md")"
 is "the manual's nftables rule closes a published port" "$(ask $user "$(address 0)" 8080)" ''
 guest nft delete table inet site
 guest ufw --force enable > /dev/null

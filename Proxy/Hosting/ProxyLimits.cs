@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace SwarmOrleans.Proxy;
 
-/// <summary>The limits that docs/reference/route-traffic.md states.</summary>
+/// <summary>The limits that docs/reference/routes/route-traffic.md states.</summary>
 internal static class ProxyLimits
 {
     /// <summary>Tasks that one request tries to connect to.</summary>

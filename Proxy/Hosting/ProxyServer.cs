@@ -82,7 +82,7 @@ internal static class ProxyServer
         var options = new SslServerAuthenticationOptions { ServerCertificateContext = certificate };
         if (tls.Connection.Features.Get<HandshakeReader>()!.IsGnuTls)
         {
-            // With libcurl 7.88 it corrupts HTTP/2 uploads; see docs/reference/route-traffic.md.
+            // With libcurl 7.88 it corrupts HTTP/2 uploads; see docs/reference/routes/route-traffic.md.
             options.ApplicationProtocols = [SslApplicationProtocol.Http11, SslApplicationProtocol.Http2];
         }
 

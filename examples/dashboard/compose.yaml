@@ -1,4 +1,4 @@
-# The Aspire dashboard, for the swarm's own telemetry. See docs/operations/dashboard.md.
+# The Aspire dashboard, for the swarm's own telemetry. See docs/reference/monitoring/dashboard.md.
 name: dashboard
 services:
   web:

@@ -1,5 +1,5 @@
 # PostgreSQL on three machines, of which any one may die. Clients connect to db:5432.
-# docs/guides/replicated-database.md has the commands for the first start.
+# docs/reference/volumes/replicated-database.md has the commands for the first start.
 x-common: &common
   build: .
   init: true

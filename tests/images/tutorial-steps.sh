@@ -41,6 +41,7 @@ follow() {
   text=$(awk -v wanted=$block '/^```/ { inside = $0 == "```sh" && ++n == wanted; next } inside' "$page")
   is "block $block is for the laptop" "$text" '# on laptop*'
   text=${text/YOUR_EMAIL/ops@shop.test}
+  text=${text//RELEASE_URL/${release_url:-}}
   text=${text/s3:https:\/\/storage.example.com\/bucket/$target}
   on_laptop bash -exo pipefail -c "$text" 2>&1 | tee -a "$lab/terminal.log"
 }

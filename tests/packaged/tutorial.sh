@@ -10,6 +10,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 . "$root/tests/networks/real-stack/stand-ins.sh"
 . "$root/tests/packaged/machines.sh"
 . "$root/tests/packaged/swarm.sh"
+. "$root/tests/packaged/release-server.sh"
 . "$root/tests/images/tutorial-steps.sh"
 export no_proxy=$at
 
@@ -29,8 +30,6 @@ docker_process() { run_on "$1" systemctl show --property MainPID docker; }
 trap 'remove_machines $?' EXIT
 package=${1:?PACKAGE.deb}
 create_lab
-cp -r "$root/examples" "$lab/checkout/"
-install -D -m 644 -t "$lab/checkout/artifacts/packages" "$package"
 start_pebble
 start_storage
 cp "$lab/pebble.pem" "$lab/checkout/"
@@ -39,15 +38,28 @@ boot 1 docker
 boot 2
 boot_laptop docker
 install -D -m 644 "$lab/roots.pem" "$lab/machine$user/usr/local/share/ca-certificates/pebble.crt"
-quietly run_on "$user" update-ca-certificates
+serve_release "$package"
 echo "  Debian $(run_on 1 cat /etc/debian_version), Docker $(engine 1 version -f '{{.Server.Version}}')"
 
 echo '== install'
+is "the laptop has no .NET" "$(run_on "$user" find /opt /usr -name dotnet)" ''
+on_laptop sh -ec "curl -fsSL $release_url/examples.tar.gz | tar -xz; curl -fsSLO $release_url/install.sh"
 follow
+
+echo '== bad downloads'
+before=$(installations 0 1 2; on_laptop ls -Ail /usr/local/bin)
+create=(ctl cluster create prod 'admin@m'{1,2,3} --package)
+refuses_damaged "$lab"/release/swarmctl_*_linux-x64.tar.gz on_laptop sh install.sh "$release_url"
+refuses_damaged "$lab"/release/*_amd64.deb "${create[@]}" "$release_url"
+is_refused 'cannot download' on_laptop sh install.sh "${release_url/latest/plain}"
+is_refused 'leaves HTTPS' "${create[@]}" "${release_url/latest/plain}"
+is_refused certificate "${create[@]}" https://laptop:8443/latest
+is "change nothing" "$(diff <(echo "$before") <(installations 0 1 2; on_laptop ls -Ail /usr/local/bin))" ''
+is "leave no file" "$(on_laptop find /tmp -maxdepth 1 -user ana)" ''
 
 echo '== a dry run'
 before=$(installations 0 1 2)
-ctl cluster create prod admin@m{1,2,3} --package artifacts/packages --dry-run
+"${create[@]}" "$release_url" --dry-run
 is "changes no machine" "$(diff <(echo "$before") <(installations 0 1 2))" ''
 is "saves no context" "$(on_laptop swarmctl context ls)" '!(*prod*)'
 
@@ -81,6 +93,14 @@ follow
 is "the table is back" "$(tail -n 1 "$lab/terminal.log")" "visit 3"
 followed_all
 shows_no_secret
+
+echo '== another machine'
+boot 3 docker
+before=$(installations 3)
+refuses_damaged "$lab"/release/*_amd64.deb ctl node add admin@m4 --package "$release_url"
+is "changes nothing" "$(diff <(echo "$before") <(installations 3))" ''
+ctl node add admin@m4 --package "$release_url"
+is_one_swarm 4
 
 echo '== m1 is dead'
 ctl context create by-hand ssh://admin@m{1,2,3}

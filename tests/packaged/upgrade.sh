@@ -11,6 +11,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 . "$root/tests/networks/real-stack/stand-ins.sh"
 . "$root/tests/packaged/machines.sh"
 . "$root/tests/packaged/swarm.sh"
+. "$root/tests/packaged/release-server.sh"
 domain=counter.internal
 
 visit() { # HOST
@@ -54,12 +55,15 @@ upgrade_by_hand() {
 upgrade_from_laptop() {
   local installed leader began
   installed=$(installations 0 1 2 3)
+  install_on "$user" ca-certificates
+  serve_release "$new"
+  refuses_damaged "$lab"/release/*_amd64.deb upgrade "$release_url"
   upgrade new.deb --dry-run
-  is "a dry run changes no machine" "$(diff <(echo "$installed") <(installations 0 1 2 3))" ''
-  is "and saves no backup" "$(state_backups)" ''
+  is "neither it nor a dry run changes a machine" "$(diff <(echo "$installed") <(installations 0 1 2 3))" ''
+  is "or saves a backup" "$(state_backups)" ''
 
   leader=$(leader) began=$SECONDS
-  upgrade new.deb
+  upgrade "$release_url"
   echo "  it took $((SECONDS - began)) s"
   is "all nodes have the new version" "$(nodes_with new.deb)" 'm1 m2 m3 m4'
   is "the leader was the last manager, and the worker followed" "$(restart_order)" "m? m? $leader m4"
@@ -82,9 +86,9 @@ restart_order() {
 }
 
 trap 'remove_machines $?' EXIT
-old=${1:?OLD.deb}
+old=${1:?OLD.deb} new=${2:?NEW.deb}
 create_lab
-prepare_laptop "$old" "${2:?NEW.deb}"
+prepare_laptop "$old" "$new"
 cp -r "$root/examples" "$lab/checkout/"
 # The earlier release has no presets.
 sed -i 's/backup: postgres/backup: pause/' "$lab/checkout/examples/counter/compose.yaml"

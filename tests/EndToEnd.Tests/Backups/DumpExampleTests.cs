@@ -114,7 +114,7 @@ public sealed class DumpExampleTests : BackupLabTest
     private async Task DeployExampleAsync(LabImage image, string official)
     {
         await StartAsync(new LabOptions { Hosts = 1, Images = [image] }, "restic");
-        var path = Path.Combine(BuiltPrograms.Repository, "docs/operations/database-dumps.md");
+        var path = Path.Combine(BuiltPrograms.Repository, "docs/reference/backups/database-dumps.md");
         var page = await File.ReadAllTextAsync(path, TestContext.Current.CancellationToken);
         var example = page.Split("```").Single(block => block.Contains($"image: {official}", StringComparison.Ordinal));
         await Node.WriteAsync("shop/db.password", "hunter2\n");

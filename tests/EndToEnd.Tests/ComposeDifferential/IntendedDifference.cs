@@ -1,7 +1,7 @@
 namespace SwarmOrleans.Tests.EndToEnd.ComposeDifferential;
 
 /// <summary>A way in which swarmctl differs from Docker Compose on purpose.</summary>
-/// <param name="Text">As docs/reference/compose-differences.md states it.</param>
+/// <param name="Text">As docs/reference/deployments/compose-differences.md states it.</param>
 /// <param name="Explains">Whether a mismatch is this difference.</param>
 internal sealed record IntendedDifference(string Text, Func<Mismatch, bool> Explains)
 {

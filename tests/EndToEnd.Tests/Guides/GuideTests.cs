@@ -20,10 +20,13 @@ public sealed partial class GuideTests : LabTest
     [Theory]
     [InlineData("docs/concepts/overview.md")]
     [InlineData("docs/guides/compose.md")]
-    [InlineData("docs/guides/placement.md")]
-    [InlineData("docs/guides/rolling-updates.md")]
-    [InlineData("docs/guides/secrets.md")]
-    [InlineData("docs/guides/variables.md")]
+    [InlineData("docs/reference/tasks/placement.md")]
+    [InlineData("docs/reference/releases/rolling-updates.md")]
+    [InlineData("docs/guides/routes.md")]
+    [InlineData("docs/reference/deployments/secrets.md")]
+    [InlineData("docs/reference/deployments/variables.md")]
+    [InlineData("docs/guides/volumes.md")]
+    [InlineData("docs/operations/monitoring.md")]
     public async Task Commands_PrintWhatThePageShows(string page)
     {
         await StartAsync(Options, "curl", "docker-init");

@@ -141,7 +141,7 @@ public sealed class OAuth2ProxyTests : LabTest
             }
         }
 
-        // The differences that docs/guides/route-protection.md lists.
+        // The differences that docs/reference/routes/route-protection.md lists.
         const string Ana = $"200 {Identity}";
         await CompareAsync("200 reached", "200 reached x-auth-request-user=root", "GET", "/public", Forged);
         await CompareAsync(Ana, $"{Ana} x_auth_request_user=root", "GET", "/", session, "X_Auth_Request_User: root");

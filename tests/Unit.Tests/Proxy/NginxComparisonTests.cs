@@ -6,7 +6,7 @@ namespace SwarmOrleans.Tests.Unit.HttpRoutes;
 
 /// <summary>
 /// The same seeded requests go through nginx and the proxy to one raw backend. Each exception here is a row of
-/// "Differences from nginx" in docs/reference/route-traffic.md. NGINX_REQUESTS sets their number.
+/// "Differences from nginx" in docs/reference/routes/route-traffic.md. NGINX_REQUESTS sets their number.
 /// </summary>
 public sealed class NginxComparisonTests : WireWorld
 {

@@ -20,7 +20,7 @@ namespace SwarmOrleans.Tests.Unit.Compose;
 /// </summary>
 public sealed class StackSampleTests : IAsyncDisposable
 {
-    // Each has a row in docs/guides/stacks.md.
+    // Each has a row in docs/reference/deployments/stacks.md.
     private static readonly string[] Differences = ["ContainerSpec.Mounts: expected , got [{\"Type\":\"tmpfs\""];
 
     private readonly ControlWorld _world = new();

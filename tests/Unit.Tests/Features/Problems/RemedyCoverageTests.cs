@@ -20,7 +20,7 @@ public sealed class RemedyCoverageTests
     [Fact]
     public void EveryKindOfProblem_IsInTheManual()
     {
-        var page = RepositoryFiles.Read("docs/operations/problems.md");
+        var page = RepositoryFiles.Read("docs/reference/monitoring/problems.md");
 
         Faults.MustBeNone(RemedyTest.Kinds.Values.Where(kind => !page.Contains($"`{kind}`", StringComparison.Ordinal)));
     }
