@@ -1,4 +1,4 @@
-# The daemon as a container beside an engine's others: ./package image makes it, docs/getting-started/installing.md has its docker run line.
+# The daemon as a container beside an engine's others: ./package image makes it, docs/reference/installation/packages.md has its docker run line.
 ARG BASE=debian:bookworm-slim
 FROM $BASE
 # A base image that has these programs and root certificates is taken as it is, so that machines without internet build this too.
