@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the image of swarmd on a base made from Debian's packages, starts it with the line of docs/getting-started/installing.md, and runs a service with a secret, a config and a network.
+# Makes the image of swarmd on a base made from Debian's packages, starts it with the line of docs/reference/installation/packages.md, and runs a service with a secret, a config and a network.
 # The engine, its sockets and all that it stores are in namespaces of the test's own. As root, on Debian with docker.io, busybox-static and debootstrap; takes some minutes.
 # Usage: tests/image.sh. BASE names a folder with the base image's files, PROGRAMS one with swarmd and swarmctl as ./package makes them.
 set -euo pipefail
@@ -37,7 +37,7 @@ dockerd > "$IMAGE_WORK/engine" 2>&1 &
 await 'the engine' docker version
 say 'an image'
 tar -C "$BASE" -c . | docker import - base:1 > /dev/null
-version=$(sed -n 's/^ *swarmorleans\/swarmd:\([0-9.]*\)$/\1/p' docs/getting-started/installing.md)
+version=$(sed -n 's/^ *swarmorleans\/swarmd:\([0-9.]*\)$/\1/p' docs/reference/installation/packages.md)
 docker build -q -t "swarmorleans/swarmd:$version" -f deploy/oci/Dockerfile --build-arg BASE=base:1 "$PROGRAMS" > /dev/null
 docker run --rm --entrypoint test "swarmorleans/swarmd:$version" -s /etc/ssl/certs/ca-certificates.crt || fail 'it has no root certificates'
 mkdir -p "$IMAGE_WORK/box/bin"
@@ -51,7 +51,7 @@ for option in '--network host' '--pid host' '--cap-add NET_ADMIN' '--cap-add SYS
 docker rm -f lacking > /dev/null
 
 say 'with the documented line, it runs a service'
-eval "$(sed -n '/^docker run .*--name swarmd/,/[^\\]$/p' docs/getting-started/installing.md) --advertise-remote-api 10.234.0.1:4242"
+eval "$(sed -n '/^docker run .*--name swarmd/,/[^\\]$/p' docs/reference/installation/packages.md) --advertise-remote-api 10.234.0.1:4242"
 control() { docker exec -i swarmd swarmctl "$@"; }
 await 'the node' has ' READY ' control node ls
 if has 'start it with' docker logs swarmd; then fail 'it lacks something'; fi
@@ -81,7 +81,7 @@ await 'DNS' has hidden front sh -c 'nc -w 2 back 80 < /dev/null'
 control service update back --publish-add 8080:80 > /dev/null
 await 'the routing mesh' has hidden sh -c 'busybox nc -w 2 10.234.0.1 8080 < /dev/null'
 docker rm -f swarmd > /dev/null
-eval "$(sed -n '/^docker run .*--name swarmd/,/[^\\]$/p' docs/getting-started/installing.md | sed 's/-d --name swarmd --restart always/--rm/') leave --force"
+eval "$(sed -n '/^docker run .*--name swarmd/,/[^\\]$/p' docs/reference/installation/packages.md | sed 's/-d --name swarmd --restart always/--rm/') leave --force"
 gone() { [ -z "$(docker ps -aq)" ]; }
 await 'no container is left' gone
 echo 'the image runs services'
