@@ -9,7 +9,7 @@ LAB=$(mktemp -d /tmp/systemd-XXXX)
 . "$(dirname "$0")/networks/hosts.sh"
 repository=$(cd "$(dirname "$0")/.." && pwd)
 [ $# -gt 0 ] || { "$repository/package" linux-x64 > /dev/null; set -- "$(find "$repository/artifacts/packages" -name '*_amd64.deb' | sort -V | tail -n 1)"; }
-new=$1 old=${2:-$1} debian=${DEBIAN:-$lab/debian} root=$lab/root
+new=$1 old=${2:-$1} debian=${DEBIAN:-$lab/debian}/with-firewalls root=$lab/root
 
 guest() { nsenter -t "$(pgrep -P "$(cat "$lab/nspawn.pid")" -x systemd)" -a env -i PATH=/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive "$@"; }
 engine() { guest docker "${@:2}"; }
@@ -49,6 +49,7 @@ cleanup() {
 
 trap 'cleanup $?' EXIT
 if [ ! -d "$debian" ]; then
+  mkdir -p "$debian"
   debootstrap --variant=minbase bookworm "$debian" > /dev/null
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$debian/usr/sbin/policy-rc.d"
   DEBIAN_FRONTEND=noninteractive chroot "$debian" apt-get install -y -qq --no-install-recommends \
