@@ -85,7 +85,9 @@ internal static class NetworkItems
             item.RoutedPorts.AddRange(ProxyItems.TargetPortsOf(view, service));
         }
 
-        return item.Ports.Count + item.BoundPorts.Count + item.RoutedPorts.Count + item.Name.Length == 0 ? null : new NetworkItem { Service = item };
+        item.FormerPorts.AddRange(EarlierPorts.Of(view, service));
+        var ports = item.Ports.Count + item.BoundPorts.Count + item.RoutedPorts.Count + item.FormerPorts.Count;
+        return ports + item.Name.Length == 0 ? null : new NetworkItem { Service = item };
     }
 
     /// <summary>Null for a task that is unassigned, terminated or irrelevant to the agent.</summary>
@@ -165,6 +167,7 @@ internal static class NetworkItems
             IsStopping = task.DesiredState > TaskState.Complete,
             Starts = task.Lifecycle()?.Starts ?? 0,
             IsRouted = task.Endpoint?.Spec?.RouteTransport == RouteTransport.Overlay,
+            PortsKey = EarlierPorts.KeyOf(task.Endpoint?.Spec),
             Addresses =
             {
                 task.Networks.Where(n => n.Addresses.Count > 0 && (n.Network.IsIngress() || networks.Contains(n.Network.Id)))

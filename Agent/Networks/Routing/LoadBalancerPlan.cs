@@ -29,7 +29,8 @@ internal static class LoadBalancerPlan
         var isOpen = (view.IsReachable && task.IsOpen) || view.IsLastResort(isEncrypted: false);
         if (isOpen && task.Addresses is [var ingress, ..] && !config.Encrypted.Contains(ingress.NetworkId))
         {
-            foreach (var pool in PortPools(service))
+            var key = service.FormerPorts.Any(former => former.Key == task.PortsKey) ? task.PortsKey : 0;
+            foreach (var pool in PortPools(service).Where(pool => pool.FormerKey == key))
             {
                 config.CountBackend(pool, ingress.Address, count, view.Avoidance.Plain);
             }
@@ -59,9 +60,8 @@ internal static class LoadBalancerPlan
             }
         }
 
-        foreach (var ports in service.Ports.Concat(service.BoundPorts).GroupBy(p => p.Protocol))
+        foreach (var (pool, ports) in PortsByPool(service))
         {
-            var pool = PortPool(service, ports.Key);
             if (filled.Contains(pool))
             {
                 CountPorts(config, pool, ports, count);
@@ -103,7 +103,23 @@ internal static class LoadBalancerPlan
         new(IsHostMode: false, service.Id, NameOf(protocol), NetworkId: "");
 
     private static IEnumerable<BackendPool> PortPools(NetworkService service) =>
-        service.Ports.Concat(service.BoundPorts).Select(p => p.Protocol).Distinct().Select(p => PortPool(service, p));
+        PortsByPool(service).Select(group => group.Pool);
+
+    private static IEnumerable<(BackendPool Pool, IEnumerable<PortConfig> Ports)> PortsByPool(NetworkService service)
+    {
+        foreach (var ports in service.Ports.Concat(service.BoundPorts).GroupBy(p => p.Protocol))
+        {
+            yield return (PortPool(service, ports.Key), ports);
+        }
+
+        foreach (var former in service.FormerPorts)
+        {
+            foreach (var ports in former.Ports.GroupBy(p => p.Protocol))
+            {
+                yield return (PortPool(service, ports.Key) with { FormerKey = former.Key }, ports);
+            }
+        }
+    }
 
     private static string NameOf(PortConfig.Types.Protocol protocol) => protocol.ToString().ToLowerInvariant();
 

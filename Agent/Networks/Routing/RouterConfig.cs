@@ -121,7 +121,11 @@ internal sealed class RouterConfig(RouterSelf self)
 /// <param name="OwnerId">The service or task.</param>
 /// <param name="Protocol">Empty for a virtual IP.</param>
 /// <param name="NetworkId">Empty for ports.</param>
-internal sealed record BackendPool(bool IsHostMode, string OwnerId, string Protocol, string NetworkId);
+internal sealed record BackendPool(bool IsHostMode, string OwnerId, string Protocol, string NetworkId)
+{
+    /// <summary>Set for old tasks with other target ports. The pool with 0 wins a port that both claim.</summary>
+    public ulong FormerKey { get; init; }
+}
 
 /// <summary>Where a published port listens and leads.</summary>
 /// <param name="Pool">Its backends.</param>

@@ -119,6 +119,8 @@ internal static class FeedContents
     {
         var networks = service.Spec.Networks().Concat(service.ActiveSpec().Networks()).Select(n => n.Target);
         var usesMesh = service.Endpoint?.Spec.NeedsIngress() == true || service.Spec.Endpoint.NeedsIngress();
-        return usesMesh ? networks.Append(Global) : networks;
+
+        // Old tasks may still serve a host-mode port through the mesh.
+        return usesMesh || service.Endpoint?.Ports.Count > 0 ? networks.Append(Global) : networks;
     }
 }

@@ -105,6 +105,12 @@ internal sealed class RandomChanges(int seed)
             (port.HostIp.Length == 0 ? service.Ports : service.BoundPorts).Add(port);
         }
 
+        if (service.Ports is [{ TargetPort: 81 } retargeted, ..])
+        {
+            var former = new PortConfig(retargeted) { TargetPort = 80 };
+            service.FormerPorts.Add(new FormerPorts { Key = 1, Ports = { former } });
+        }
+
         service.RoutedPorts.AddRange(Enumerable.Range(80, _random.Next(3)).Select(port => (uint)port));
         return service;
     }
@@ -119,6 +125,7 @@ internal sealed class RandomChanges(int seed)
             NodeId = $"n{_random.Next(1, 6)}",
             IsOpen = !OneIn(3),
             IsRouted = OneIn(3),
+            PortsKey = (ulong)id % 3,
             Starts = (ulong)_random.Next(2),
             Standalone = OneIn(8) ? Standalone() : null,
         };

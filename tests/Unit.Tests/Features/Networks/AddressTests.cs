@@ -1,5 +1,6 @@
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Networks;
 using SwarmOrleans.Orchestration.Networks;
 using SwarmOrleans.Silo.Dispatching;
 using SwarmOrleans.Tests.Unit.Agent.Networks;
@@ -30,6 +31,27 @@ public sealed class AddressTests : ReconciledTest
         var stale = StaleFlows.After(changed.ChangeFrom(plan), changed)!;
         bool IsStale(string address) => stale.OnHost(new UdpFlow(Subnet.TryParseAddress(address)!.Value, 53, plan.Self.RouterEnd));
         Assert.Equal((true, false), (IsStale("192.0.2.1"), IsStale("127.0.0.1")));
+    }
+
+    [Theory]
+    [InlineData("8080:3000", 80U, 3000U)]
+    [InlineData("published=8080,target=80,mode=host", 80U, 80U)]
+    [InlineData("9090:3000", null, null)]
+    public async Task ChangedPort_LeadsToTheOldTarget_UntilANewTaskServesIt(string port, uint? before, uint? after)
+    {
+        await CreateAsync("-p 8080:80");
+        var old = NetworkWorld.TaskItem("t2", "n2", "10.1.0.6");
+        old.Task.PortsKey = EarlierPorts.KeyOf(Named("a").Spec.Endpoint);
+        await ServiceAsync($"update a -p {port}");
+        var item = NetworkItems.Of(Named("a"), World.Store.Current, new HashSet<string>())!;
+        item.Service.Id = old.Task.ServiceId;
+
+        Assert.Equal(before, TargetWith(item, old));
+        Assert.Equal(after, TargetWith(item, old, NetworkWorld.TaskItem("t3", "n2", "10.1.0.7")));
+        Assert.Null(TargetWith(item));
+
+        static uint? TargetWith(params NetworkItem[] items) =>
+            RouterPlanTests.Plan(NetworkWorld.State(items))!.Ports.Find(("tcp", 8080))?.Target;
     }
 
     [Fact]
