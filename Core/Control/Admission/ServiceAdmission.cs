@@ -76,6 +76,8 @@ internal static class ServiceAdmission
         AnonymousFailovers.Warn,
         RollbackRisks.Warn,
         MovedRoutes.Warn,
+        InterruptedCalls.WarnOfMovedAliases,
+        InterruptedCalls.WarnOfChangedNetworks,
 
         // These warn of settings that do not do what they seem to.
         SettingWarningRules.WarnOfPolicies,

@@ -16,6 +16,8 @@ public sealed partial class SituationTableTests
         ["variable set during a build"] = new(t => t.LateVariableAsync(), Warned, Silent) { Fronts = WithFiles },
         ["renamed writer"] = new(t => t.RenamedAsync(), Refused, Silent) { Fronts = WithFiles },
         ["route of a renamed service"] = new(t => t.MovedRouteAsync(), Warned, Silent) { Fronts = WithFiles },
+        ["alias of a renamed service"] = new(t => t.MovedAliasAsync(), Warned, Silent) { Fronts = WithFiles },
+        ["changed common network"] = new(t => t.ChangedNetworkAsync(), Warned, Silent) { Fronts = WithFiles },
         ["first environment"] = new(t => t.EnvironmentAsync(), Warned, Silent) { Fronts = WithFiles },
         ["new job during a restore"] = new(t => t.JobDuringRestoreAsync(), Refused, Silent) { Fronts = WithFiles },
         ["rollback after a restore"] = new(t => t.RestoredDataAsync(), Warned, Silent) { Fronts = WithFiles },
@@ -64,6 +66,23 @@ public sealed partial class SituationTableTests
         await DeployAsync(new Edit { Setting = Route });
         var renamed = new Edit("other") { Setting = _isHarmful ? Route : "route=a.internal:80" };
         return Outcome(Silent, await DeployAsync(new Edit { Removes = true }, renamed), "moves to the new service");
+    }
+
+    private async Task<string> MovedAliasAsync()
+    {
+        const string Alias = "networks: {default: {aliases: [api]}}";
+        await DeployAsync(new Edit { Keys = Alias });
+        var answer = await DeployAsync(new Edit { Removes = _isHarmful }, new Edit("other") { Keys = Alias });
+        return Outcome(Silent, answer, "the name api moves");
+    }
+
+    private async Task<string> ChangedNetworkAsync()
+    {
+        Footer = "networks: {back: {}}";
+        await DeployAsync(new Edit(), new Edit("other"));
+        var keys = _isHarmful ? "networks: [back]" : "networks: [default, back]";
+        var answer = await DeployAsync(new Edit { Keys = keys }, new Edit("other") { Keys = keys });
+        return Outcome(Silent, answer, "share no network");
     }
 
     private async Task<string> EnvironmentAsync()
