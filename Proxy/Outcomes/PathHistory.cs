@@ -4,7 +4,7 @@ using Outcome = SwarmOrleans.Contracts.RequestGroup.Types.Outcome;
 namespace SwarmOrleans.Proxy;
 
 /// <summary>The latest requests for one path, at each of the last few versions of its service.</summary>
-internal sealed class PathHistory
+internal sealed class PathHistory(ulong pathOnAnyHost)
 {
     private const int MaxVersions = 4;
     private const int MaxGroups = 16;
@@ -70,6 +70,7 @@ internal sealed class PathHistory
         _versions.SelectMany(version => version.Value, (version, group) => new RequestGroup
         {
             Path = path,
+            PathOnAnyHost = pathOnAnyHost,
             Url = group.Url,
             SpecVersion = version.Key,
             Outcome = group.Outcome,

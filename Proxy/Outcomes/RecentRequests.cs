@@ -41,7 +41,7 @@ internal sealed class RecentRequests(TimeProvider time)
         lock (_lock)
         {
             _inFlight.Remove(request);
-            PathOf(request.Key.Path).Add(request, outcome, replaced, Now);
+            PathOf(request.Key).Add(request, outcome, replaced, Now);
         }
     }
 
@@ -82,6 +82,7 @@ internal sealed class RecentRequests(TimeProvider time)
             groups.Add(new RequestGroup
             {
                 Path = alike.Key.Path,
+                PathOnAnyHost = alike.First().Key.PathOnAnyHost,
                 Url = alike.All(request => request.Key.Url == url) ? url : 0,
                 SpecVersion = alike.Key.SpecVersion,
                 Outcome = alike.Key.InFlight,
@@ -94,9 +95,9 @@ internal sealed class RecentRequests(TimeProvider time)
         return groups;
     }
 
-    private PathHistory PathOf(ulong key)
+    private PathHistory PathOf(RequestKey key)
     {
-        if (_paths.TryGetValue(key, out var known))
+        if (_paths.TryGetValue(key.Path, out var known))
         {
             return known;
         }
@@ -106,6 +107,6 @@ internal sealed class RecentRequests(TimeProvider time)
             _paths.Remove(_paths.MinBy(path => path.Value.Rank).Key);
         }
 
-        return _paths[key] = new PathHistory();
+        return _paths[key.Path] = new PathHistory(key.PathOnAnyHost);
     }
 }

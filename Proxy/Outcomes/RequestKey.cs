@@ -5,7 +5,8 @@ namespace SwarmOrleans.Proxy;
 /// <summary>Hashes of what a request asks for, the same on every node. No path leaves the proxy. Pure.</summary>
 /// <param name="Path">Of the method, the route's host and the path. Segments that look like IDs count as equal.</param>
 /// <param name="Url">Of all of it, with the query.</param>
-internal readonly record struct RequestKey(ulong Path, ulong Url)
+/// <param name="PathOnAnyHost">Of the method and the path.</param>
+internal readonly record struct RequestKey(ulong Path, ulong Url, ulong PathOnAnyHost)
 {
     private const ulong FnvOffset = 14695981039346656037;
     private const ulong FnvPrime = 1099511628211;
@@ -20,13 +21,14 @@ internal readonly record struct RequestKey(ulong Path, ulong Url)
     {
         var query = target.IndexOf('?', StringComparison.Ordinal);
         var path = target.AsSpan(0, query < 0 ? target.Length : query);
-        var hash = Add(Add(FnvOffset, method), host);
+        var hash = Add(FnvOffset, method);
         foreach (var range in path.Split('/'))
         {
             hash = Add(Add(hash, "/"), IsId(path[range]) ? "?" : path[range]);
         }
 
-        return new RequestKey(hash, Add(hash, target));
+        var onHost = Add(Add(hash, " "), host);
+        return new RequestKey(onHost, Add(onHost, target), hash);
     }
 
     private static bool IsId(ReadOnlySpan<char> segment) => segment.Length >= MinHexIdLength

@@ -25,8 +25,8 @@ internal sealed class VersionComparison
 
     public VersionComparison(RequestVerdict verdict, HashSet<ulong> newVersions, IEnumerable<RequestGroup> groups)
     {
-        var all = new RequestTally(groups);
         var baseline = verdict.BaselineVersions.Except(newVersions).ToHashSet();
+        var all = new RequestTally(RenamedHosts.Follow([.. groups], baseline, newVersions));
         var ended = all.Where(group => group.Outcome != Outcome.Pending);
         Old = ended.Where(group => baseline.Contains(group.SpecVersion));
         New = ended.Where(group => newVersions.Contains(group.SpecVersion));

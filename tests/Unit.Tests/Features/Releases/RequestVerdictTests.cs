@@ -56,6 +56,25 @@ public sealed class RequestVerdictTests
         Assert.Empty(release.Services[0].UntestedReason + release.Services[0].Warning);
     }
 
+    [Theory]
+    [InlineData(500, Outcome.RolledBack)]
+    [InlineData(200, Outcome.Succeeded)]
+    public async Task VersionUnderANewHostName_IsJudged(int answer, Outcome outcome)
+    {
+        _visitors.Host = visit => visit.IsNew ? "new.internal" : "shop.internal";
+        _visitors.Answer = visit => visit.IsNew ? answer : 200;
+        Assert.Equal(outcome, (await UpdateAsync()).Outcome);
+    }
+
+    [Fact]
+    public async Task AddedHostThatFails_FailsNoRelease_WhileTheFirstOneWorks()
+    {
+        _visitors.Targets = ["/", .. Enumerable.Repeat("/?added", 20)];
+        _visitors.Host = visit => visit is { IsNew: true, Target: "/?added" } ? "new.internal" : "shop.internal";
+        _visitors.Answer = visit => _visitors.Host(visit) == "new.internal" ? 500 : 200;
+        Assert.Equal(Outcome.Succeeded, (await UpdateAsync()).Outcome);
+    }
+
     [Fact]
     public async Task VersionThatBreaksWhileItIsMonitored_IsRolledBack()
     {

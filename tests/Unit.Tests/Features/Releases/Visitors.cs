@@ -36,6 +36,8 @@ internal sealed class Visitors
     /// <summary>The status, or one of the constants.</summary>
     public Func<Visit, int> Answer { get; set; } = _ => 200;
 
+    public Func<Visit, string> Host { get; set; } = _ => "shop.internal";
+
     public int TimeoutSeconds { get; set; } = 3;
 
     public bool IsProxyReachable { get; set; } = true;
@@ -58,9 +60,10 @@ internal sealed class Visitors
     private void Send(SwarmTask task, string target)
     {
         var backend = new Backend(task.Id, new ProxyBackend { SpecVersion = task.SpecVersion.Index }, _world.Time);
-        var request = _recent.Begin(RequestKey.Of("GET", "shop.internal", target), backend);
         var age = _world.Time.GetUtcNow() - task.StateTime();
-        var answer = Answer(new Visit(task.Spec.Container.Image, target, age.TotalSeconds));
+        var visit = new Visit(task.Spec.Container.Image, target, age.TotalSeconds);
+        var request = _recent.Begin(RequestKey.Of("GET", Host(visit), target), backend);
+        var answer = Answer(visit);
         if (answer is Hangs or AnswersLate)
         {
             _waiting.Add((request, answer == AnswersLate));
