@@ -38,7 +38,8 @@ internal static class ReleaseTexts
         {
             null => cause,
             ReleaseOutcome.Succeeded => $"release {release.Number} has succeeded, but {cause}",
-            ReleaseOutcome.RolledBack => $"release {release.Number} was rolled back: {cause}",
+            ReleaseOutcome.RolledBack =>
+                $"release {release.Number} was rolled back{KeptChanges.ClauseOf(release)}: {cause}",
             ReleaseOutcome.Running when !release.Services.Any(ReleaseWatch.HasFailed) =>
                 $"release {release.Number} is still running, but {cause}",
             _ => $"release {release.Number} has failed: {cause}",
@@ -54,7 +55,7 @@ internal static class ReleaseTexts
             $"{release.Number}",
             Text.Time(release.StartedAt),
             release.User,
-            NameOf(release.Outcome),
+            OutcomeOf(release),
             string.Join(", ", changed.Select(entry => NameOf(entry, release.Stack))),
             CommitTexts.Of(release),
             MessageOf(release),
@@ -62,8 +63,9 @@ internal static class ReleaseTexts
         ];
     }
 
-    private static string NameOf(ReleaseOutcome outcome) =>
-        outcome == ReleaseOutcome.RolledBack ? "rolled back" : outcome.ToString().ToLowerInvariant();
+    private static string OutcomeOf(Release release) => release.Outcome == ReleaseOutcome.RolledBack
+        ? KeptChanges.OutcomeOf(release)
+        : release.Outcome.ToString().ToLowerInvariant();
 
     private static string NameOf(ReleasedService entry, string stack)
     {

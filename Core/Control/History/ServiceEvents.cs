@@ -46,7 +46,7 @@ public static class ServiceEvents
             var outcome = release.Outcome switch
             {
                 Outcome.Succeeded => "succeeded",
-                Outcome.RolledBack => "was rolled back",
+                Outcome.RolledBack => $"was rolled back{KeptChanges.ClauseOf(release)}",
                 Outcome.Superseded => "was superseded",
                 _ => "failed",
             };

@@ -36,19 +36,18 @@ public static class ReleaseProblems
         var isUpgrading = tasks.Any(task => SlowStarts.MayBeUpgrading(view.Find<Service>(task.ServiceId), task));
         var isLate = !isUpgrading && release.Services.Any(entry => IsLateOnData(view, release, entry));
         var hasBrokenCheck = tasks.Any(SlowStarts.HasBrokenCheck);
-        var kept = release.Services.Where(IsKept).Select(entry => entry.Name).ToList();
+        var exception = KeptChanges.ClauseOf(release);
         Remedy[] remedies =
         [
             Remedy.Manual("let the new task become ready, and deploy again").If(isUpgrading && !hasBrokenCheck),
             Remedy.Manual("deploy again, since the new task is ready now").If(isLate),
             Remedy.Run($"go back to release {target?.Number}", $"stack rollback {stack}")
-                .If(release.Outcome != Outcome.RolledBack || kept.Count > 0)
+                .If(release.Outcome != Outcome.RolledBack || exception.Length > 0)
                 .RollingBackTo(view, target, now),
             Remedy.Manual("deploy a fix"),
         ];
         if (release.Outcome == Outcome.RolledBack)
         {
-            var exception = kept.Count == 0 ? "" : $", except for {string.Join(", ", kept)}";
             cause = $"release {release.Number} has failed and was rolled back{exception}"
                 + $"{ProblemTexts.TaskError}{release.Reason}";
             if (now < endedAt + RolledBackWarning)
@@ -91,9 +90,6 @@ public static class ReleaseProblems
         var target = RollbackChoice.Default(view, stack);
         return target is null || UndoneMigrations.MissingFor(view, target).Any() ? null : target;
     }
-
-    private static bool IsKept(ReleasedService entry) =>
-        entry.Outcome == Outcome.Succeeded && entry.Change != ReleasedService.Types.Change.None;
 
     // A restore replaces the task that has failed.
     private static bool IsLateOnData(StoreView view, Release release, ReleasedService entry)

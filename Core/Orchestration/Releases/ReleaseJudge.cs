@@ -54,6 +54,7 @@ public static class ReleaseJudge
         if (!outcomes.Contains(Outcome.Running))
         {
             End(next, verdicts, now);
+            WarnOfNestedVolumes(next, inputOf);
             next.CompletedServices.AddRange(next.Outcome == Outcome.Succeeded ? CompletedAmong(specs, inputOf) : []);
         }
 
@@ -158,6 +159,21 @@ public static class ReleaseJudge
         }
 
         return verdicts;
+    }
+
+    // Only the agent sees an image's volumes, so no admission rule can warn of them (VOL-21).
+    private static void WarnOfNestedVolumes(Release release, Func<string, ServiceInput> inputOf)
+    {
+        foreach (var entry in release.Services.Where(entry => entry.Change != ReleasedService.Types.Change.None))
+        {
+            var tasks = inputOf(entry.ServiceId).Tasks.Where(task => task.IsWanted() && !task.HasEnded());
+            if (tasks.SelectMany(task => task.Status?.NestedVolumes ?? []).FirstOrDefault() is { } path)
+            {
+                var warning = $"its image declares {path} as a volume, so that data is not in the mount above it; "
+                    + "see \"swarmctl status\"";
+                entry.Warning = entry.Warning.Length > 0 ? $"{entry.Warning}; {warning}" : warning;
+            }
+        }
     }
 
     private static void NoteRequests(ReleasedService entry, Service? service)

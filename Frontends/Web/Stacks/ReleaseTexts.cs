@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration.Releases;
 using Change = SwarmOrleans.Contracts.ReleasedService.Types.Change;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 
@@ -10,7 +11,7 @@ internal static class ReleaseTexts
     public static string OutcomeOf(Release release) => release.Outcome switch
     {
         Outcome.Running => "in progress",
-        Outcome.RolledBack => "rolled back",
+        Outcome.RolledBack => KeptChanges.OutcomeOf(release),
         _ => release.Outcome.ToString().ToLowerInvariant(),
     };
 

@@ -2,6 +2,7 @@ using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Orchestration.Objects;
+using SwarmOrleans.Orchestration.Releases;
 using SwarmOrleans.Store;
 using static SwarmOrleans.Tests.Unit.Releases.ReleaseWorld;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
@@ -54,6 +55,7 @@ public sealed class ReleaseOutcomeTests
         var release = await _world.DeployAsync(Routed(image));
         Assert.Equal((outcome, serving, 1), (release.Outcome, _world.Images("web"), _world.FewestServing));
         Assert.Contains(reason, release.Reason, StringComparison.Ordinal);
+        Assert.Empty(KeptChanges.ClauseOf(release));
     }
 
     [Theory]
@@ -195,6 +197,7 @@ public sealed class ReleaseOutcomeTests
         var second = _world.History[1];
         Assert.Equal((Outcome.Superseded, "release 3 has taken its place"), (second.Outcome, second.Reason));
         Assert.Equal((Outcome.RolledBack, "good:1"), (third.Outcome, _world.Images("web")));
+        Assert.Equal(", except for shop_db", KeptChanges.ClauseOf(third));
     }
 
     [Theory]
@@ -229,6 +232,19 @@ public sealed class ReleaseOutcomeTests
         await _world.DeployAsync(Routed("deaf:1"));
         Assert.Equal(Outcome.Failed, (await _world.DeployAsync(Routed("missing:2"))).Outcome);
         Assert.Equal("missing:2", _world.Service("web").Spec.Task.Container.Image);
+    }
+
+    [Fact]
+    public async Task ImagesVolumeBelowAMount_GetsAWarning()
+    {
+        var started = await _world.StartAsync(Routed("good:1"));
+        await _world.PassAsync(15);
+        var task = _world.Serving("web").Single().Clone();
+        task.Status.NestedVolumes.Add("/data/db");
+        _world.Commit(new StoreTransaction().Update(task));
+
+        var release = await _world.EndAsync(started);
+        Assert.StartsWith("its image declares /data/db as a volume", release.Services[0].Warning);
     }
 
     [Fact]
