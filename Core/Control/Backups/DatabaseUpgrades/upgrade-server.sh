@@ -14,7 +14,9 @@ require_standalone() {
   [ "$(query 'select pg_is_in_recovery()')" = f ] || refuse "it is a standby; $unsupported"
   [ ! -e "$directory/patroni.dynamic.json" ] || refuse "Patroni manages it; $unsupported"
   refuse_any 'select slot_name from pg_replication_slots' 'it has replication slots' "$unsupported"
-  refuse_any "select coalesce(host(client_addr), 'local') from pg_stat_replication" 'it has replicas' "$unsupported"
+  # The connections of continuous backups are no replicas.
+  refuse_any "select coalesce(host(client_addr), 'local') from pg_stat_replication
+    where application_name <> 'swarmorleans'" 'it has replicas' "$unsupported"
   refuse_any 'select subname from pg_subscription' 'it has subscriptions' "$unsupported"
   [ -z "$(query 'show synchronous_standby_names')" ] || refuse "it has synchronous_standby_names; $unsupported"
   [ "$(query 'show archive_mode')" = off ] ||
