@@ -150,13 +150,14 @@ public static class ReplayRules
 
         var gap = $"that point of {row.Title()} has PostgreSQL {wanted.Major} in /{wanted.DataPath}, "
             + $"and {own.Service} has last run version {present.Major} in /{present.DataPath}";
+        var step = $"deploy {wanted.Image} with the mount and PGDATA of that time";
         if (!row.IsRecovery && view.FindByName<Service>(own.Service) is { } service && !MountUser.IsAtRest(service))
         {
             throw UseCaseException.Precondition(
-                $"{gap}; run \"swarmctl service stop {own.Service}\", restore again, and then deploy {wanted.Image}");
+                $"{gap}; run \"swarmctl service stop {own.Service}\", restore again, and then {step}");
         }
 
-        plan.Warnings.Add($"{gap}; before you start it, deploy {wanted.Image}");
+        plan.Warnings.Add($"{gap}; before you start it, {step}");
     }
 
     private static string NodeFlag(StoreView view, string flag, string nodeId) =>

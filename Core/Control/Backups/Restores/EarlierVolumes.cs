@@ -20,11 +20,21 @@ public static partial class EarlierVolumes
     /// <summary>The IDs of the records that outlive their volumes, since a target lists no repositories.</summary>
     /// <param name="view">The cluster state.</param>
     /// <param name="present">The IDs of the units that are backed up.</param>
-    public static IEnumerable<string> Remembered(StoreView view, IReadOnlySet<string> present) => RecordsIn(view)
-        .Select(match => match.Value)
-        .Where(id => !present.Contains(id))
-        .OrderByDescending(id => view.Find<BackupRecord>(id)!.AttemptedAt)
-        .Take(MaxRemembered);
+    public static IEnumerable<string> Remembered(StoreView view, IReadOnlySet<string> present)
+    {
+        var volumes = RecordsIn(view).Select(match => view.Find<BackupRecord>(match.Value)!);
+
+        // A read-only source has no claim, so nothing else keeps its record from "down" until the next "up".
+        var binds = view.All<BackupRecord>()
+            .Where(record => record.LastGood is not null && record.Id.StartsWith("binds/", StringComparison.Ordinal));
+        return Latest(volumes).Concat(Latest(binds));
+
+        IEnumerable<string> Latest(IEnumerable<BackupRecord> records) => records
+            .Where(record => !present.Contains(record.Id))
+            .OrderByDescending(record => record.AttemptedAt)
+            .Take(MaxRemembered)
+            .Select(record => record.Id);
+    }
 
     /// <summary>The names of a row's earlier volumes, newest first.</summary>
     public static List<string> Of(StoreView view, VolumeRestore row)

@@ -39,14 +39,16 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
     {
         RequireValid();
         var units = BackupUnits.Of(view).FindAll(unit => unit.IsVolume && IsWanted(unit));
+        var hasBackups = units.Exists(unit => IsRestorable(unit) && unit.Gap == BackupGap.None);
         foreach (var unit in units.Where(unit => unit.Exclusion.Length > 0))
         {
-            var result = IsLost(unit) && unit.Gap == BackupGap.OptedOut ? "starts empty" : "is not restored";
+            var startsEmpty = hasBackups && IsLost(unit) && unit.Gap == BackupGap.OptedOut;
+            var result = startsEmpty ? "starts empty" : "is not restored";
             Plan.Warnings.Add($"{unit.Title} {result}: {unit.Exclusion}");
         }
 
         units.RemoveAll(unit => !IsRestorable(unit));
-        if (!units.Exists(unit => unit.Gap == BackupGap.None))
+        if (!hasBackups)
         {
             throw NothingToRestore();
         }

@@ -89,9 +89,10 @@ internal static class RestoreCopies
         }
     }
 
-    /// <summary>A reachable copy that was written after the content that a restore has chosen; null for none.</summary>
-    public static VolumeCopy? NewerOne(StoreView view, VolumeRestore row) =>
-        NewerOnes(view, row).FirstOrDefault(copy => view.IsConnected(copy.NodeId));
+    /// <summary>The newest reachable copy that was written after the restored content; null for none.</summary>
+    public static VolumeCopy? NewerOne(StoreView view, VolumeRestore row) => NewerOnes(view, row)
+        .Where(copy => view.IsConnected(copy.NodeId))
+        .MaxBy(copy => (copy.NodeId == row.SourceNodeId, copy.Identity?.CurrentAt()));
 
     public static IEnumerable<VolumeCopy> NewerOnes(StoreView view, VolumeRestore row)
     {

@@ -92,6 +92,9 @@ public static class RestoreProblems
             !isBystander && (row.IsRecovery || row.RejoinedNodeId.Length > 0 || row.Progress.IsSourceLost);
         var origin = row.Snapshot is null ? "" : $" from the backup of {row.Snapshot.Time.ToDateTimeOffset():u}";
         var finding = hasReturned ? "has since returned with" : "has a copy with";
+        var cause = isBystander && row.Progress.RestoredTime is null
+            ? $"its node was lost, and {node} has an older copy than that node had"
+            : $"it was restored{origin}, and {node} {finding} what was written later";
         var isLast = !row.IsRecovery && !view.All<VolumeRestore>()
             .Any(other => other.Volume == row.Volume && other.Progress?.Sequence > row.Progress?.Sequence);
         var volume = CommandWords.Quote(row.Volume);
@@ -105,7 +108,7 @@ public static class RestoreProblems
             row,
             ProblemKinds.Restore,
             hasReturned ? Severity.Warning : Severity.Advice,
-            $"it was restored{origin}, and {node} {finding} what was written later",
+            cause,
             use.Losing("what was written since the restore"),
             drop.Losing($"what was written only on {node}"));
         return row.IsRecovery ? symptom : symptom with { Id = $"{ProblemKinds.Restore}/{copy.Id}" };

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Databases;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Releases;
@@ -110,14 +111,25 @@ public static class RestoreRows
     {
         row.Snapshot = snapshot;
         row.Progress.RestoredTime = snapshot.Time;
+        var isOfFiles = snapshot.Mode != BackupMode.Command || row.IsReadOnly();
+        if (isOfFiles)
+        {
+            // Its refusal comes first, since it knows the mount that the earlier version needs.
+            UpgradeUndos.RequireReadable(view, row, plan);
+        }
+
         if (snapshot.Replay is not null)
         {
             ReplayRules.Check(view, row, plan);
         }
 
-        if (snapshot.Mode != BackupMode.Command || row.IsReadOnly())
+        if (isOfFiles)
         {
-            UpgradeUndos.RequireReadable(view, row, plan);
+            if (!row.IsRecovery && VolumeRestores.ClaimsOf(view, row).Any(claim => HasAccounts(view, claim)))
+            {
+                WarnOfPasswords(row, plan);
+            }
+
             return;
         }
 
@@ -139,9 +151,7 @@ public static class RestoreRows
 
         if (DumpLoaders.PresetOf(view, row) is not null && !row.IsRecovery)
         {
-            plan.Warnings.Add(
-                $"the database in {row.Title()} gets the users and passwords of its backup; "
-                + "set again any password that has changed since, or clients and backups cannot log in");
+            WarnOfPasswords(row, plan);
             plan.Warnings.Add(
                 $"the database in {row.Title()} gets the configuration of a new server, and resumes no replication; "
                 + "repeat any change that was made in its data directory, or stored there by an SQL statement");
@@ -287,4 +297,14 @@ public static class RestoreRows
             }
         }
     }
+
+    private static void WarnOfPasswords(VolumeRestore row, RestorePlan plan) => plan.Warnings.Add(
+        $"the database in {row.Title()} gets the users and passwords of its backup; "
+        + "set again any password that has changed since, or clients and backups cannot log in");
+
+    private static bool HasAccounts(StoreView view, VolumeClaim claim) =>
+        MountUser.Of(view, claim) is { Mount: { } mount, Service.Spec.Task.Container: { } container }
+        && DatabaseSpecs.KindOf(container) is { } kind
+        && kind != DatabaseKind.Redis
+        && DatabaseSpecs.DataMountOf(container, kind, container.Mounts)?.Target == mount.Target;
 }

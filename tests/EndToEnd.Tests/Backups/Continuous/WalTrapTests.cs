@@ -43,6 +43,27 @@ public sealed class WalTrapTests : ContinuousLabTest
     }
 
     [Fact]
+    public async Task MajorUpgrade_KeepsTheRows_AndBeginsANewRange()
+    {
+        await OpenAsync(new LabOptions { Hosts = 1 });
+        await Server.Engine.ImportAsync(ImageOf(18) with { Name = "postgres:18" });
+        await UntilStreamingAsync();
+        var first = await ChainAsync();
+        await WriteAsync(5);
+
+        await CtlAsync("service upgrade-database shop_db --image postgres:18");
+
+        await AssertRowsAsync(5);
+        await UntilStreamingAsync(otherThan: first);
+        await WriteAsync(2);
+        var before = Now();
+        await WriteAsync(1);
+        Assert.Contains("passwords of its backup", await CtlAsync($"backup restore shop --before {before} --force"));
+        await AssertRowsAsync(7);
+        Assert.StartsWith("18", await SqlAsync("show server_version"));
+    }
+
+    [Fact]
     public async Task LinkedConfiguration_Returns_AndLinkedTablesFailTheBaseBackup()
     {
         await OpenAsync(new LabOptions { Hosts = 1 }, flags: "");

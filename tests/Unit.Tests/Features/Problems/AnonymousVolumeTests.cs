@@ -66,6 +66,16 @@ public sealed class AnonymousVolumeTests : MonitoredTest
         Assert.Equal(5, EarlierVolumes.Remembered(View, new HashSet<string>()).Count());
     }
 
+    [Fact]
+    public void RecordOfABoundFile_OutlivesItsProject_IfItHasABackup()
+    {
+        var id = $"{BackupNames.RepositoryOf("/srv/shop/pg.conf")}/shop_db.1";
+        Create(new BackupRecord { Id = id, LastGood = new() });
+        Create(new BackupRecord { Id = $"{BackupNames.RepositoryOf("/srv/shop/new.conf")}/shop_db.1" });
+
+        Assert.Equal([id], EarlierVolumes.Remembered(View, new HashSet<string>()));
+    }
+
     // The own backup is from second 30, the earlier ones from 10 and 20.
     [Theory]
     [InlineData("/www", 15, "", "first", "gets a backup of the earlier")]
