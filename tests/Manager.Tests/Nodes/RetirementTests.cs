@@ -20,7 +20,10 @@ public sealed class RetirementTests
     {
         _world.Promote("a", "b", "c");
         await Swarm.DeployAsync(ClaimWorld.Spec("web", ""));
-        Assert.Contains("two managers remain", Assert.Single((await RetireAsync()).Effects));
+        Assert.Collection(
+            (await RetireAsync()).Effects,
+            effect => Assert.StartsWith("service web is down until it has started elsewhere", effect),
+            effect => Assert.Contains("two managers remain", effect));
         await _world.AdvanceAsync(steps: 1);
         await Swarm.DrainAsync("b");
         await Swarm.DrainAsync("c");

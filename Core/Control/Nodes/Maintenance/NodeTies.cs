@@ -39,6 +39,11 @@ internal sealed class NodeTies
         foreach (var service in MaintenanceChecks.ServicesOn(view, node).Where(service => !service.IsPerNode()))
         {
             AddUnclaimed(service);
+            var isNamed = moving.Contains(service.Id) || Ties.Exists(tie => tie.Key == service.Id);
+            if (!isNamed && StopsEntirely(service))
+            {
+                Interrupted.Add(service.Spec.Annotations.Name);
+            }
         }
     }
 
@@ -53,9 +58,20 @@ internal sealed class NodeTies
     /// <summary>The volumes that nothing needs elsewhere: unused ones, and those of global services.</summary>
     public List<string> Staying { get; } = [];
 
+    /// <summary>The services without a volume that the drain leaves without a task for a while.</summary>
+    public List<string> Interrupted { get; } = [];
+
     /// <summary>The ties that the user has not given up.</summary>
     public IEnumerable<string> Unaccepted(NodeRetirement? retirement) =>
         Ties.Where(tie => retirement?.Abandoned.Contains(tie.Key) != true).Select(tie => tie.Text).Distinct();
+
+    private bool StopsEntirely(Service service)
+    {
+        var stopsFirst = service.Spec.Update?.Order != UpdateConfig.Types.UpdateOrder.StartFirst;
+        var serving = _view.Tasks.OfService(service.Id).Where(task => task.IsWanted() && task.IsServing()).ToList();
+        var isOnlyHere = serving.Count > 0 && serving.TrueForAll(task => task.NodeId == _node.Id);
+        return service.IsReplicated() && stopsFirst && service.Spec.MinReady == 0 && isOnlyHere;
+    }
 
     private void Add(LocalVolume volume)
     {

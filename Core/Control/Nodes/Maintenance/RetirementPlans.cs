@@ -66,6 +66,10 @@ internal static class RetirementPlans
         }
 
         plan.Effects.AddRange(ties.Ties.Select(tie => tie.Text).Except(ties.Unaccepted(retirement)));
+        plan.Effects.AddRange(
+            from service in ties.Interrupted
+            select $"service {service} is down until it has started elsewhere; "
+                + "the update order start-first avoids that");
         if (ties.Staying.Count > 0)
         {
             plan.Effects.Add($"these stay on its disk only: {MaintenanceChecks.Join(ties.Staying)}");

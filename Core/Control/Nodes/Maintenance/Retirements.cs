@@ -35,6 +35,12 @@ public sealed class Retirements(
         {
             await AddMovesAsync(plan, view, requested, cancellationToken);
         }
+        else if (!isUnderWay && !TaskFacts.IsDown(requested))
+        {
+            // The work that is waited for would make the plan of a move fail.
+            var names = new NodeTies(view, requested).Movable.Select(volume => volume.Name);
+            plan.Effects.AddRange(names.Select(name => $"volume {name} moves, and its services stop meanwhile"));
+        }
 
         return plan;
     }
@@ -92,7 +98,10 @@ public sealed class Retirements(
             {
                 var names = move.ServiceIds.Select(id => view.Find<Service>(id)!.Spec.Annotations.Name);
                 var users = string.Join(", ", names.DefaultIfEmpty("no service"));
-                plan.Effects.Add($"the {move.Title} copies {move.TotalBytes >> 20} MiB, and stops {users} meanwhile");
+
+                // Each target is chosen again when its move begins.
+                plan.Effects.Add($"the move of {string.Join(", ", move.Volumes)} to another node "
+                    + $"copies {move.TotalBytes >> 20} MiB, and stops {users} meanwhile");
             }
         }
         catch (UseCaseException e)
