@@ -13,14 +13,14 @@ public static class LeftTasks
     /// <param name="filesDirectory">Where the files of their secrets and configs are.</param>
     /// <param name="time">Clock.</param>
     /// <param name="cancellationToken">Gives up; those that are left can be removed later.</param>
-    /// <returns>How many there were.</returns>
+    /// <returns>How many had not ended yet.</returns>
     /// <exception cref="TaskException">What runs them does not answer.</exception>
     public static async Task<int> RemoveAsync(
         IExecutor executor, ITaskDatabase database, string filesDirectory, TimeProvider time, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(executor);
         ArgumentNullException.ThrowIfNull(database);
-        var count = database.Load().Count;
+        var count = database.Load().Count(task => task.Status is null or { State: <= TaskState.Running });
         var worker = new Worker(executor, database, new TaskInputs(new DependencySet(), filesDirectory, executor.DescribeAsync), time, new StatusReporter());
         worker.Adopt();
         return await worker.StopAsync(stopTasks: true, cancellationToken) is { } failure

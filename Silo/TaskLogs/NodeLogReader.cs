@@ -42,6 +42,14 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
                 return _unavailable;
             }
 
+            // The history of a service can have its tasks for months, and no attempt would ever succeed.
+            if (manager is null && AcceptsWarnings && WasRemoved())
+            {
+                var warning = $"node {nodeId} was removed, with the logs of its tasks";
+                await queue.AddAsync([SavedLogPlan.Warning(warning)], cancellationToken);
+                return null;
+            }
+
             if (!_options.Follow && (manager is null || time.GetElapsedTime(_lastHeard) >= WaitTimeout))
             {
                 return _wasConnected ? $"node {Name} disconnected unexpectedly" : $"node {Name} is not available";
@@ -88,6 +96,13 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
         }
 
         return wanted;
+    }
+
+    private bool WasRemoved()
+    {
+        var view = store.Current;
+        var isOfServices = subscription.Selector is { NodeIds.Count: 0, TaskIds.Count: 0 };
+        return isOfServices && view.Find<Node>(nodeId) is null && view.Tasks.OfNode(nodeId).All(t => t.HasEnded());
     }
 
     private string? FindManager()

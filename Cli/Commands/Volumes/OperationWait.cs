@@ -26,7 +26,9 @@ internal sealed class OperationWait(GlobalOptions globals, ParseResult result)
             : "delete it with \"swarmctl volume rm";
 
         // After a machine has joined again, the name stands for the new node, and the "old" data is the live copy.
-        var leftover = done.NodeIds.Count() < 2 || done.SourceNodeName == done.TargetNodeName ? ""
+        // A removed node has only its ID as a name, and may be that machine too.
+        var mayBeTarget = done.SourceNodeName == done.TargetNodeName || done.SourceNodeName == done.SourceNodeId;
+        var leftover = done.NodeIds.Count() < 2 || mayBeTarget ? ""
             : $" The old data stays on {done.SourceNodeName}; "
                 + $"{drop} {string.Join(' ', done.Volumes)} --node {done.SourceNodeName}\".";
         globals.WriteResult(result, done, $"Completed the {done.Title}.{leftover}");

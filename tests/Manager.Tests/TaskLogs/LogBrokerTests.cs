@@ -165,6 +165,25 @@ public sealed class LogBrokerTests : IDisposable
     }
 
     [Fact]
+    public void EndedTaskOnARemovedNode_FailsNoReadOfItsService()
+    {
+        var agent = _world.Connect("n1", "m1");
+        _world.Create(LogWorld.Task("a", "s", "n1"), LogWorld.Task("b", "s", "removed", TaskState.Shutdown));
+        var request = new SubscribeLogsRequest
+        {
+            Selector = new LogSelector { ServiceIds = { "s" } },
+            Options = new LogSubscriptionOptions { AcceptsWarnings = true },
+        };
+        var client = new LogClient(_world, request);
+
+        _world.Thread.Finish(agent.Publish(agent.Lines("a", "one"), agent.End()));
+        _world.Thread.Finish(client.Reading);
+
+        Assert.Null(client.Failure);
+        Assert.Contains("one", client.Lines);
+    }
+
+    [Fact]
     [Covers("TestLogBrokerNoFollowNotYetRunningTask")]
     public void TaskThatDoesNotRunYet_HasNoLogs()
     {
