@@ -2,7 +2,7 @@
 # Installs, upgrades and removes the Debian package on two new Debian machines: folders made by debootstrap, with a network each. The daemons run with the
 # command line of their systemd unit, and a service runs on both machines from the first version to the last. As root, on Debian; takes some minutes.
 # Usage: tests/install.sh [OLD.deb NEW.deb]; without them both are built from clean clones, the old one from the first commit whose state is kept.
-# DEBIAN names a folder that debootstrap has made already.
+# DEBIAN names a folder that keeps the images for later runs.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 missing=()
@@ -11,7 +11,7 @@ if [ ${#missing[@]} -gt 0 ]; then apt-get update -qq; apt-get install -y -qq "${
 case $(uname -m) in x86_64) platform=linux-x64 ;; aarch64) platform=linux-arm64 ;; *) echo 'install: needs an x64 or ARM64 machine' >&2; exit 1 ;; esac
 
 work=$(mktemp -d)
-debian=${DEBIAN:-$work/debian}
+debian=${DEBIAN:-$work}/minimal
 processes() { ip netns pids "install-$1" 2> /dev/null || true; }
 cleanup() {
   for machine in one two; do

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # hosts.sh sets the variables.
 # Builds the guest's disk: Debian 12 with its kernel, systemd, sshd and the first Docker engine on the PATH.
-debian=${DEBIAN:-$lab/debian}
+debian=${DEBIAN:-$lab}/with-kernel
 
 install_debian() {
   [ -d "$debian" ] || debootstrap --variant=minbase bookworm "$debian" > /dev/null
