@@ -3,7 +3,7 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>The steps of docs/reference/installation/from-compose.md. The test's output is the transcript that the page shows.</summary>
+/// <summary>The steps of docs/reference/installation/from-compose.md, which shows this test's output.</summary>
 [Trait(Tier.Trait, Tier.Extended)]
 public sealed class FromComposeTests : LabTest
 {

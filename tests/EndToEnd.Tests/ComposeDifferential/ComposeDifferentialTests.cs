@@ -40,7 +40,8 @@ public sealed partial class ComposeDifferentialTests : LabTest
     [Trait(Tier.Trait, Tier.Fast)]
     public void Manual_ListsTheIntendedDifferences()
     {
-        var page = File.ReadAllText(Path.Combine(BuiltPrograms.Repository, "docs/reference/deployments/compose-differences.md"));
+        var page = File.ReadAllText(
+            Path.Combine(BuiltPrograms.Repository, "docs/reference/deployments/compose-differences.md"));
 
         Assert.Equal(
             IntendedDifference.All.Select(difference => difference.Text),
