@@ -9,10 +9,10 @@ namespace SwarmOrleans.Cli.Contexts;
 internal static partial class SystemCertificates
 {
     /// <summary>Hides them from this process, but not from those that it starts. Call it before any thread.</summary>
-    public static void SkipIfUnused()
+    public static void SkipIfUnused(string[] arguments)
     {
         var exportsTraces = Environment.GetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT") is { Length: > 0 };
-        if (!OperatingSystem.IsLinux() || exportsTraces)
+        if (!OperatingSystem.IsLinux() || exportsTraces || MayDownload(arguments))
         {
             return;
         }
@@ -24,6 +24,10 @@ internal static partial class SystemCertificates
             _ = SetNativeVariable(name, "/dev/null", overwrite: 1);
         }
     }
+
+    /// <summary>Without <c>--package</c>, "node add" and "node replace" use the URL that the context has.</summary>
+    public static bool MayDownload(string[] arguments) => Array.Exists(
+        arguments, word => word is "add" or "replace" || word.StartsWith("--package", StringComparison.Ordinal));
 
     [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int SetNativeVariable(string name, string value, int overwrite);

@@ -1,5 +1,6 @@
 using System.Text;
 using SwarmOrleans.Cli.Commands.Nodes;
+using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Contracts;
 using static SwarmOrleans.Tests.Unit.CommandLine.ClusterCreationTests;
 
@@ -92,6 +93,14 @@ public sealed class ReleaseFolderTests : IDisposable
             Assert.All(packages, package => Assert.Matches(@"^swarmorleans_[\w.]+$", package.Name));
         }
     }
+
+    [Theory]
+    [InlineData($"cluster upgrade --package={Folder}", true)]
+    [InlineData("node add m4", true)]
+    [InlineData("node replace m2 m4", true)]
+    [InlineData("node ls", false)]
+    public void CommandsThatDownload_TrustTheSystemsAuthorities(string line, bool expected) =>
+        Assert.Equal(expected, SystemCertificates.MayDownload(line.Split(' ')));
 
     public void Dispose() => _swarm.Dispose();
 }
