@@ -36,6 +36,22 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
     }
 
     [Theory]
+    [InlineData("b")]
+    [InlineData("c")]
+    public async Task Restore_OffersTheCopyOfTheLostNode_BeforeOneThatAMoveHasLeft(string lost)
+    {
+        await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true, NewerCopyIds = { "b", "c" } });
+        Change<VolumeRestore>("restore", row => row.SourceNodeId = lost);
+        foreach (var node in new[] { "b", "c" })
+        {
+            var copy = new VolumeCopy { Id = $"{node}/data", NodeId = node, Volume = "data", Mark = Mark.Stale };
+            Create(new VolumeCopy(copy) { Identity = new CopyIdentity { Id = node } });
+        }
+
+        Assert.Contains($"and {lost} has since returned", Assert.Single(RestoreProblems.Of(View, Now)).Cause);
+    }
+
+    [Theory]
     [InlineData(0, "use that copy", "b")]
     [InlineData(1, "delete it", "a")]
     public async Task Restore_WhoseLostNodeReturns_EndsWithEitherCopy(int choice, string text, string node)
