@@ -48,7 +48,7 @@ internal static class Schedule
         }
     }
 
-    /// <summary>The seed's steps, a long fault on the database's host before every sixth, and fixed commands.</summary>
+    /// <summary>The seed's steps, fixed commands, and a long fault of the database before every sixth.</summary>
     public static IEnumerable<Step> WithLongFaults(int seed)
     {
         // The first is certain to stop the site, so that every run has an outage.

@@ -43,7 +43,7 @@ internal sealed class UpgradePlans(StoreView view, UpgradeDatabaseRequest reques
         var task = view.Tasks.OfService(_service.Id).FirstOrDefault(task => task.IsWanted() && task.IsServing());
         if (task is null || task.Spec.Container.Image != _service.Spec.Task.Container.Image)
         {
-            throw Refusal("it must be running, with the image that fits its data; deploy that image and its mount first");
+            throw Refusal("it must be running, with the image that fits its data; deploy that with its mount first");
         }
 
         RestoreRows.RequireReversible(view, task.NodeId);
