@@ -10,7 +10,9 @@ const int Tasks = 1000, Nodes = 10, AtOnce = 20;
 Run("ip", "link set lo up");
 var directory = Directory.CreateTempSubdirectory();
 await using var overlay = new OverlayNetworking(new OverlayOptions { NodeId = "n1", Address = "127.0.0.1", StateDirectory = directory.FullName });
-_ = await overlay.OfferAsync(CancellationToken.None) ?? throw new InvalidOperationException("overlay networking is unavailable: it needs root, and the programs that docs/reference/networks/networks.md names");
+_ = await overlay.OfferAsync(CancellationToken.None) ?? throw new InvalidOperationException(
+    "overlay networking is unavailable: it needs root, and the programs "
+    + "that docs/reference/networks/networks.md names");
 
 var service = new NetworkService { Id = "s", Name = "web", Addresses = { new NetworkAddress { NetworkId = "shop", Address = "10.1.255.200" } } };
 service.Ports.Add(new PortConfig { TargetPort = 80, PublishedPort = 8080 });
