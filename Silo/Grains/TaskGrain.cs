@@ -22,6 +22,7 @@ internal sealed class TaskGrain(
 
     // All callers share it while it is under way, and for a second afterwards. That goes for a failure too.
     private Task<LiveTask>? _observation;
+    private Task? _expiry;
 
     private SwarmTask? Stored => store.Current.Find<SwarmTask>(this.GetPrimaryKeyString());
 
@@ -32,6 +33,8 @@ internal sealed class TaskGrain(
             return null;
         }
 
+        // Calls can be queued ahead of the continuation of a timer that has fired.
+        ForgetIfExpired();
         var observed = await (_observation ??= ObserveAsync(task, inspector));
         return LiveViews.Join(store.Current, Stored ?? task, observed).ToByteArray();
     }
@@ -63,8 +66,18 @@ internal sealed class TaskGrain(
     // So an idle activation holds no process list.
     private async Task ExpireAsync()
     {
-        await Task.Delay(MaxAge, time);
-        _observation = null;
+        _expiry = Task.Delay(MaxAge, time);
+        await _expiry;
+        ForgetIfExpired();
+    }
+
+    private void ForgetIfExpired()
+    {
+        if (_expiry is { IsCompleted: true })
+        {
+            _observation = null;
+            _expiry = null;
+        }
     }
 
     private async Task<ResourceUsage?> LatestUsageAsync()
