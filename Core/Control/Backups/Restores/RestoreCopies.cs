@@ -128,10 +128,11 @@ internal static class RestoreCopies
         (view.Find<VolumeOperation>(row.OperationId)?.Volumes ?? [])
             .Where(path => LocalMounts.IsBind(path) && path != row.FormerCopyOn(row.SourceNodeId)?.Volume);
 
-    // A copy that was superseded after the backup has what the backup lacks.
+    // A copy that was superseded after the backup has what the backup lacks. An undo takes no backup.
     internal static bool MayBeNewer(VolumeRestore row, VolumeCopy copy)
     {
         var wasCurrentLater = copy.Mark == Mark.Stale
+            && row.Progress.UndoesId.Length == 0
             && copy.Meta.UpdatedAt?.Seconds >= (row.Progress.RestoredTime?.Seconds ?? 0);
 
         // It has other data, and an operator has chosen the lost node's copy instead.

@@ -81,7 +81,7 @@ public static class RestoreProblems
 
     private static Symptom? OfNewerCopy(StoreView view, VolumeRestore row)
     {
-        if (RestoreCopies.NewerOne(view, row) is not { } copy)
+        if (RestoreCopies.NewerOne(view, row) is not { } copy || WasUndone(view, row))
         {
             return null;
         }
@@ -113,6 +113,10 @@ public static class RestoreProblems
             drop.Losing($"what was written only on {node}"));
         return row.IsRecovery ? symptom : symptom with { Id = $"{ProblemKinds.Restore}/{copy.Id}" };
     }
+
+    // The undo's own row reports the copy that it has left.
+    private static bool WasUndone(StoreView view, VolumeRestore row) => view.All<VolumeRestore>()
+        .Any(other => other is { Stage: Stage.Done, Error: "" } && other.Progress?.UndoesId == row.Id);
 
     // In the restore of a lost node, a copy that is not that node's.
     private static bool IsBystander(VolumeRestore row, VolumeCopy copy) =>

@@ -50,10 +50,9 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
 
         Assert.Contains($"and {lost} has since returned", Assert.Single(RestoreProblems.Of(View, Now)).Cause);
 
-        // The other copy would be the next problem.
-        await CtlAsync($"volume rm data --node {(lost == "b" ? "c" : "b")}");
         await RemedyAsync("use that copy");
         Assert.Equal(lost, WithVolumes!.NodesOf("db"));
+        Assert.Empty(RestoreProblems.Of(View, Now));
     }
 
     [Theory]
