@@ -73,6 +73,31 @@ public sealed class RestoreStepTests
     }
 
     [Theory]
+    [InlineData(100, false)]
+    [InlineData(200, true)]
+    [InlineData(400, false)]
+    public async Task LostVolume_WarnsOfABackupOfWhatItsLastRestoreReplaced(long backupTime, bool warns)
+    {
+        var world = new ClaimWorld();
+        await world.DeployAsync(BoundProject.Spec("db", "data"));
+        await world.SetNodeAsync("a", NodeStatus.Types.State.Down);
+        var request = new StartRestoreRequest { LostNodeId = "a" };
+        var parts = new ProjectRestores(world.View, request, new RandomIdSource(new Random(2))).Split();
+        var row = Assert.Single(parts[0].FindRows([], parts));
+        var earlier = new VolumeRestore(row) { Id = "earlier", Stage = VolumeRestore.Types.Stage.Done };
+        earlier.Snapshot = new BackupSnapshot { Id = "0123abcd" };
+        earlier.Progress.RestoredTime = new() { Seconds = 100 };
+        earlier.Progress.EndedAt = new() { Seconds = 300 };
+        world.Commit(new StoreTransaction().Create(earlier));
+
+        var backup = new BackupSnapshot { Time = new() { Seconds = backupTime } };
+        RestoreRows.SetSnapshot(world.View, row, backup, parts[0].Plan);
+
+        var warnings = string.Join('\n', parts[0].Plan.Warnings);
+        Assert.Equal(warns, warnings.Contains("choose the backup 0123abcd", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(RestoreContent.Former, false)]
     [InlineData(RestoreContent.Restored, true)]
     public async Task ReaderOfABindMount_IsRestartedOnlyIfItsSourceWasMissing(RestoreContent content, bool restarts)

@@ -111,6 +111,7 @@ public static class RestoreRows
     {
         row.Snapshot = snapshot;
         row.Progress.RestoredTime = snapshot.Time;
+        ReplacedContent.Warn(view, row, plan);
         var isOfFiles = snapshot.Mode != BackupMode.Command || row.IsReadOnly();
         if (isOfFiles)
         {
