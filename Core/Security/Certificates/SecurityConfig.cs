@@ -85,7 +85,7 @@ public sealed class SecurityConfig(NodeIdentity identity, TimeProvider? time = n
             TargetHost = NodeRoleNames.Manager,
             ClientCertificateContext = own.TlsContext,
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-                IsTrustedPeer(certificate as X509Certificate2, chain, errors, own, NodeRole.Manager),
+                IsTrustedManager(certificate as X509Certificate2, chain, errors, own),
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
             CertificateChainPolicy = CertificateChains.PolicyOf(own.Roots),
             ApplicationProtocols = [.. protocols],
@@ -133,6 +133,18 @@ public sealed class SecurityConfig(NodeIdentity identity, TimeProvider? time = n
 
     private static string AddressOf(HttpRequestMessage request) =>
         $"{request.RequestUri!.Host}:{request.RequestUri.Port}";
+
+    private bool IsTrustedManager(
+        X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, NodeIdentity own)
+    {
+        if (IsTrustedPeer(certificate, chain, errors, own, NodeRole.Manager))
+        {
+            return true;
+        }
+
+        CertificateTimeException.ThrowIfOutOfDate(certificate, own.Self.ClusterId, Time.GetUtcNow());
+        return false;
+    }
 
     // TLS has just built the chain, with the roots that the handshake began with and by the system's clock.
     private bool IsTrustedPeer(

@@ -20,8 +20,8 @@ public static class ForeignManager
         if (joinAddress.Length > 0 && !hadSession && IsUntrusted(failure))
         {
             throw new JoinException(
-                $"the manager at {joinAddress} does not belong to the cluster that issued this node's certificate, "
-                + "or one of the two clocks is wrong; remove the state directory to join another cluster",
+                $"the manager at {joinAddress} does not belong to the cluster that issued this node's certificate; "
+                + "remove the state directory to join another cluster",
                 isFinal: true,
                 failure);
         }
@@ -29,7 +29,7 @@ public static class ForeignManager
 
     private static bool IsUntrusted(Exception? failure) => failure switch
     {
-        null => false,
+        null or CertificateTimeException => false,
         AuthenticationException => true,
         RpcException rpc => IsUntrusted(rpc.Status.DebugException),
         _ => IsUntrusted(failure.InnerException),

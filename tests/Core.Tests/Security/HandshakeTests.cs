@@ -55,6 +55,19 @@ public sealed class HandshakeTests : IDisposable
         Assert.False(await SucceedsAsync(options, Issue("manager").ServerOptions()));
     }
 
+    [Theory]
+    [InlineData("manager", 100, false)]
+    [InlineData("manager", -100, false)]
+    [InlineData("other cluster", 100, true)]
+    public async Task ManagerWithAWrongClock_IsRefused_ButEndsNoNodeOfItsCluster(string kind, int days, bool isFinal)
+    {
+        var failure = await FailureOfAsync(Issue("worker").ClientOptions(), Issue(kind, days).ServerOptions());
+
+        Assert.NotNull(failure);
+        var refusal = Record.Exception(() => ForeignManager.Refuse(failure, "m1:2377", hadSession: false));
+        Assert.Equal(isFinal, refusal is JoinException);
+    }
+
     public void Dispose()
     {
         _root.Dispose();
@@ -62,6 +75,10 @@ public sealed class HandshakeTests : IDisposable
     }
 
     private static async Task<bool> SucceedsAsync(
+        SslClientAuthenticationOptions clientOptions, SslServerAuthenticationOptions serverOptions) =>
+        await FailureOfAsync(clientOptions, serverOptions) is null;
+
+    private static async Task<AuthenticationException?> FailureOfAsync(
         SslClientAuthenticationOptions clientOptions, SslServerAuthenticationOptions serverOptions)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -80,21 +97,22 @@ public sealed class HandshakeTests : IDisposable
         {
             await await Task.WhenAny(sides);
             await Task.WhenAll(sides);
-            return true;
+            return null;
         }
-        catch (AuthenticationException)
+        catch (AuthenticationException e)
         {
-            return false;
+            return e;
         }
     }
 
-    private SecurityConfig Issue(string kind)
+    private SecurityConfig Issue(string kind, int days = 0)
     {
         var root = kind == "other root" ? _otherRoot : _root;
         var role = kind == "worker" ? NodeRole.Worker : NodeRole.Manager;
         var cluster = kind == "other cluster" ? "other" : ClusterId;
         var request = CertificateSigningRequest.Create();
-        var certificate = root.Issue(request.CsrPem, "node", role, cluster, RootCa.DefaultNodeValidity, Now);
-        return new SecurityConfig(NodeIdentity.Create(certificate, request.KeyPem, root.CertificatePem));
+        var now = Now.AddDays(days);
+        var certificate = root.Issue(request.CsrPem, "node", role, cluster, RootCa.DefaultNodeValidity, now);
+        return new SecurityConfig(NodeIdentity.Create(certificate, request.KeyPem, root.CertificatePem, now));
     }
 }
