@@ -286,6 +286,7 @@ internal sealed class RestorePlanner(
         var target = BackupWrites.TargetIn(store.Current);
         var list = await repositories.ReadAsync(target, BackupNames.RepositoryOf(choice.Volume), cancellationToken);
         var scheduled = new RestoreCandidates(row, choice with { UnreadableIds = list.UnreadableIds }, list.Complete);
-        return await wal.AddPointsAsync(scheduled, request, cancellationToken);
+        var all = await wal.AddPointsAsync(scheduled, request, cancellationToken);
+        return ReplacedContent.Skip(store.Current, all, request);
     }
 }

@@ -88,6 +88,7 @@ public sealed class RestoreStepTests
         earlier.Snapshot = new BackupSnapshot { Id = "0123abcd" };
         earlier.Progress.RestoredTime = new() { Seconds = 100 };
         earlier.Progress.EndedAt = new() { Seconds = 300 };
+        earlier.Progress.Outcome = RestoreProgress.Types.Outcome.Succeeded;
         world.Commit(new StoreTransaction().Create(earlier));
 
         var backup = new BackupSnapshot { Time = new() { Seconds = backupTime } };

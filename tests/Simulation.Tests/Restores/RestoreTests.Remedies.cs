@@ -60,6 +60,45 @@ public sealed partial class RestoreTests
             Assert.Equal(content, shop.Contents[1]);
         });
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void LostNode_GetsNoContentThatARestoreHasReplaced_UnlessItIsNamed(bool isNamed, int content) =>
+        Run(async shop =>
+        {
+            await shop.World.PauseAsync(5);
+            await shop.BackUpAsync();
+            var backups = shop.World.Target.SnapshotsIn("volumes/files");
+            await shop.RestoreAsync(new RestoreFromBackupRequest(Latest("files")) { Snapshot = backups[0].Id });
+            await shop.LoseAsync("w02");
+            var remedy = NodeProblems.Of(shop.View, shop.View.Find<Node>("w02"), shop.World.Time.GetUtcNow())
+                .Symptoms[0].Remedies.Single(remedy => remedy.Commands.Count > 0);
+            var request = new StartRestoreRequest { LostNodeId = "w02" };
+            request.Snapshots.AddRange(isNamed ? [backups[1].Id] : []);
+
+            var rows = await shop.RestoreAsync(request);
+
+            Assert.Equal([2, content, 2], shop.Contents);
+            Assert.Contains(rows[0].Plan.Warnings, warning => warning.Contains("has replaced"));
+            Assert.Equal($"what was written since {backups[0].Time.ToDateTimeOffset():u}", remedy.DataLoss);
+        });
+
+    [Fact]
+    public void LostNode_GetsNoContentThatAnUndoHasReplaced() => Run(async shop =>
+    {
+        await shop.BackUpAsync();
+        var first = shop.World.Target.SnapshotsIn("volumes/files")[0];
+        await shop.World.PauseAsync(5);
+        await shop.RestoreAsync(new RestoreFromBackupRequest(Latest("files")) { Snapshot = first.Id });
+        await shop.BackUpAsync();
+        await shop.UndoAsync("files");
+        await shop.LoseAsync("w02");
+
+        await shop.RestoreAsync(new StartRestoreRequest { LostNodeId = "w02" });
+
+        Assert.Equal([2, 2, 2], shop.Contents);
+    });
+
     [Fact]
     public void UndoRemedy_NamesEveryVolumeThatItSwaps() => Run(async shop =>
     {

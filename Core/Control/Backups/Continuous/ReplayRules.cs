@@ -85,6 +85,12 @@ public static class ReplayRules
             return;
         }
 
+        if (newest.Lineage.Length > 0 && row.Snapshot.Lineage.Length > 0 && newest.Lineage != row.Snapshot.Lineage)
+        {
+            plan.Warnings.Add($"{result}; its newest commits are of another copy, as after a start on an empty volume");
+            return;
+        }
+
         row.Progress!.NewestTime = newest.Time;
         plan.Warnings.Add($"{result}; its continuous backups have later commits, which --before TIME takes");
     }
@@ -110,7 +116,10 @@ public static class ReplayRules
 
         if (point.Replay is { End: > 0, Before: null } && origin is { EndReason.Length: > 0 } && !isOfOpenChain)
         {
-            warnings.Add($"its continuous backups end at {point.Time.ToDateTimeOffset():u}: {origin.EndReason}");
+            // The reason may be that of a later chain, which has never had a base backup.
+            var isLater = origin.EndedAt?.Seconds - point.Time.Seconds > TimeSpan.SecondsPerMinute;
+            var later = isLater ? $", and were last interrupted at {origin.EndedAt!.ToDateTimeOffset():u}" : "";
+            warnings.Add($"its continuous backups end at {point.Time.ToDateTimeOffset():u}{later}: {origin.EndReason}");
         }
 
         if (origin is not null && WalFacts.RecordOf(view, origin) is { VerifyError.Length: > 0 } record)
@@ -123,6 +132,21 @@ public static class ReplayRules
         }
 
         plan.Warnings.AddRange(warnings.Select(warning => $"{row.Title()}: {warning}"));
+    }
+
+    /// <summary>Restored data begins a new chain, which protects nothing until it has a base backup.</summary>
+    internal static void NoteInterruption(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
+    {
+        foreach (var row in rows)
+        {
+            var streams = StreamsOf(view, row.Volume).Where(stream => row.ClaimIds.Contains(stream.ClaimId));
+            if (streams.Any(stream => stream.OpenChain() is not null))
+            {
+                plan.NextSteps.Add(
+                    $"New commits in {row.Title()} have no backup until \"swarmctl backup ls\" "
+                    + "shows its continuous backups as ok.");
+            }
+        }
     }
 
     /// <summary>What a replay does not bring back.</summary>

@@ -76,8 +76,13 @@ public sealed class WalPoints(
             var reachable = earlier.Select(first => Pinned(Reach(first))).MaxBy(point => point.Time);
             var lineage = reachable?.Lineage ?? row.Ranges.LastOrDefault(range => range.Start <= time)?.Lineage;
             var isExpected = WalFacts.RecordOf(view, row) is not null || row.Ranges.Any(range => range.End >= time);
-            var gap = $"its continuous backups do not reach {time.ToDateTimeOffset():u}: "
-                + "the server was not running, or its WAL has not arrived";
+            var isAfterEnd = row is { EndReason.Length: > 0, EndedAt: { } end }
+                && end <= time
+                && reachable?.Time.Seconds <= end.Seconds;
+            var cause = isAfterEnd
+                ? $"after their last point {row.EndReason}, and they had no new base backup yet"
+                : "the server was not running, or its WAL has not arrived";
+            var gap = $"its continuous backups do not reach {time.ToDateTimeOffset():u}: {cause}";
             var point = isExpected && lineage is not null ? Blocked(row, lineage, time, gap, reachable) : reachable;
             if (point is not null)
             {

@@ -118,10 +118,11 @@ internal sealed class LostNodeRemedy
         var earlier = EarlierVolumes.Of(_view, row).ConvertAll(Read);
         return EarlierVolumes.Choose(_view, Read(row.Volume), earlier, _request, part.Plan);
 
-        RestoreCandidates Read(string volume) => new(
-            row,
-            choice with { Volume = volume },
-            KnownSnapshots.Without(_view, _request.LostNodeId, volume, choice.Owners));
+        RestoreCandidates Read(string volume)
+        {
+            var known = KnownSnapshots.Without(_view, _request.LostNodeId, volume, choice.Owners);
+            return ReplacedContent.Skip(_view, new(row, choice with { Volume = volume }, known), _request);
+        }
     }
 
     private Remedy Describe()

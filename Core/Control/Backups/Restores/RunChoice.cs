@@ -40,12 +40,19 @@ public static class RunChoice
         foreach (var project in all.GroupBy(volume => volume.Row.Progress.Projects.FirstOrDefault()))
         {
             var options = project
-                .Select(volume => (volume.Row, Snapshots: OptionsOf(volume, all, request, plan)))
+                .Select(volume => (volume.Row, volume.Choice, Snapshots: OptionsOf(volume, all, request, plan)))
                 .Where(volume => volume.Snapshots.Count > 0)
                 .ToList();
             var written = options.Where(volume => !volume.Row.IsReadOnly()).Select(volume => volume.Snapshots).ToList();
             var replayed = written.RemoveAll(snapshots => snapshots[^1].Replay is not null);
             var run = project.Key is null ? null : CommonRun(written);
+
+            // The other volumes do not go back to the run from which a single one was once restored.
+            if (options.Exists(volume => volume.Choice.Replaced is not null))
+            {
+                run = CommonRun(written.ConvertAll(snapshots => snapshots[^1..]));
+            }
+
             if (run is null && project.Key is not null && written.Count > 1)
             {
                 plan.Warnings.Add($"the backups of project {project.Key} are from different runs");
@@ -58,7 +65,7 @@ public static class RunChoice
                     + "so its rows may name files that are missing");
             }
 
-            foreach (var (row, snapshots) in options)
+            foreach (var (row, _, snapshots) in options)
             {
                 var chosen = (run is null ? null : OfRun(snapshots, run)) ?? snapshots[^1];
                 ReplayRules.RequireReachable(row, chosen, ReplayRules.CommandOf(view, request, chosen.Id));

@@ -36,6 +36,9 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
     /// <summary>The latest intact snapshot will do.</summary>
     public bool SkipsUnreadable { get; init; }
 
+    /// <summary>The newest snapshot, if it is left out because a restore has replaced its content.</summary>
+    public BackupSnapshot? Replaced { get; init; }
+
     /// <summary>How the user names a snapshot.</summary>
     public string Hint { get; init; } = $"\"swarmctl volume restore {Volume} --from-backup ID\"";
 
@@ -113,6 +116,12 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
         if (DamageAfter(own, latest) is { } damage)
         {
             yield return $"{damage}; the latest intact one is {Describe(latest)}";
+        }
+
+        if (Replaced is not null)
+        {
+            yield return $"volume {Volume} has had no backup since its last restore; the newer backup "
+                + $"{Describe(Replaced)} is skipped, because that restore has replaced its content";
         }
 
         if (EarlierCopies(own, latest) is [var earlier, ..])
