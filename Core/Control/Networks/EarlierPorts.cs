@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Google.Protobuf;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Store;
 using PublishMode = SwarmOrleans.Contracts.PortConfig.Types.PublishMode;
 
@@ -25,8 +26,7 @@ public static class EarlierPorts
             return [];
         }
 
-        var revisions = view.Find<ServiceProgress>(service.Id)?.Revisions.Select(revision => revision.Spec) ?? [];
-        var specs = revisions.Append(service.PreviousSpec).Select(spec => spec?.Endpoint).OfType<EndpointSpec>();
+        var specs = SpecFacts.EarlierSpecs(view, service).Select(spec => spec.Endpoint).OfType<EndpointSpec>();
         var found = new List<FormerPorts>();
         foreach (var earlier in specs.Where(spec => !spec.Equals(current.Spec)).Distinct())
         {

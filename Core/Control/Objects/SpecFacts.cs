@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration.Assessing;
 using SwarmOrleans.Orchestration.Objects;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Objects;
 
@@ -8,6 +9,13 @@ namespace SwarmOrleans.Control.Objects;
 internal static class SpecFacts
 {
     public static bool IsJob(ServiceSpec spec) => spec.ModeCase is ServiceSpec.ModeOneofCase.ReplicatedJob or ServiceSpec.ModeOneofCase.GlobalJob;
+
+    /// <summary>Oldest first.</summary>
+    public static IEnumerable<ServiceSpec> EarlierSpecs(StoreView view, Service service)
+    {
+        var revisions = view.Find<ServiceProgress>(service.Id)?.Revisions.Select(revision => revision.Spec) ?? [];
+        return revisions.Append(service.PreviousSpec).OfType<ServiceSpec>();
+    }
 
     // Registry credentials never appear in a response.
     public static ServiceSpec? WithoutRegistryAuth(ServiceSpec? spec)

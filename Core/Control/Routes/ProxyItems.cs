@@ -4,6 +4,7 @@ using Google.Protobuf;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Constraints;
 using SwarmOrleans.Control.Networks;
+using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Routes;
 using SwarmOrleans.Security;
@@ -47,7 +48,7 @@ public static class ProxyItems
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(service);
         var ports = TargetPortsIn([service.Spec, service.PreviousSpec]).Distinct().ToList();
-        if (TargetPortsIn(EarlierSpecs(view, service)).All(ports.Contains))
+        if (TargetPortsIn(SpecFacts.EarlierSpecs(view, service)).All(ports.Contains))
         {
             return ports;
         }
@@ -176,10 +177,8 @@ public static class ProxyItems
     // An update may change the image and its port together: each task keeps the port of its own version.
     private static ServiceSpec SpecOf(StoreView view, Service service, SwarmTask task) =>
         (task.SpecVersion is not null && task.SpecVersion.Equals(service.SpecVersion)) || NormalSpec.Equal(task.Spec, service.Spec.Task) ? service.Spec
-        : EarlierSpecs(view, service).LastOrDefault(spec => NormalSpec.Equal(task.Spec, spec.Task)) ?? service.PreviousSpec ?? service.Spec;
-
-    private static IEnumerable<ServiceSpec> EarlierSpecs(StoreView view, Service service) =>
-        (view.Find<ServiceProgress>(service.Id)?.Revisions.Select(r => r.Spec) ?? []).Append(service.PreviousSpec).OfType<ServiceSpec>();
+        : SpecFacts.EarlierSpecs(view, service).LastOrDefault(spec => NormalSpec.Equal(task.Spec, spec.Task))
+            ?? service.PreviousSpec ?? service.Spec;
 
     // False if a container has not published one of the ports: at its node's address, that is another program's.
     private static bool TryAddRoutes(
