@@ -28,14 +28,17 @@
     *) fail "runs on Linux and macOS, on x64 or ARM64, and not on $(uname -sm)" ;;
   esac
   command -v curl > /dev/null || fail 'needs curl'
+  checksum < /dev/null > /dev/null 2>&1 || fail 'needs sha256sum or shasum'
   [ ! -d "$directory/swarmctl" ] || fail "$directory/swarmctl is a directory"
 
   work=$(mktemp -d)
   trap 'rm -rf "$work"' EXIT
   trap 'exit 130' HUP INT TERM
   download SHA256SUMS 1048576
-  line=$(LC_ALL=C tr -d '\000' < "$work/SHA256SUMS" |
-    LC_ALL=C grep -aoE "[0-9a-fA-F]{64} [ *](\./)?swarmctl_[0-9A-Za-z.+~-]+_$platform\.tar\.gz") ||
+  name="swarmctl_[0-9A-Za-z.+~-]+_$platform\.tar\.gz"
+  line=$(LC_ALL=C tr -d '\000' < "$work/SHA256SUMS" | LC_ALL=C tr '\r\t' '\n ' |
+    LC_ALL=C grep -aoE "[0-9a-fA-F]{64} +\*?(\./)?$name *\$" | sed 's/ *$//' | sort -u)
+  [ -n "$line" ] ||
     fail "$url/SHA256SUMS has no line of sha256sum for swarmctl_VERSION_$platform.tar.gz"
   [ "$(echo "$line" | wc -l)" -eq 1 ] || fail "$url/SHA256SUMS lists several versions for $platform"
   archive=swarmctl_${line##*swarmctl_}
@@ -48,7 +51,7 @@
   if ! mkdir -p "$directory" 2> /dev/null || [ ! -w "$directory" ]; then
     command -v sudo > /dev/null || fail "cannot write to $directory; give another DIRECTORY"
     sudo=sudo
-    sudo mkdir -p "$directory"
+    (umask 022 && sudo mkdir -p "$directory")
   fi
 
   # It is tried beside its destination, since a temporary directory may be mounted noexec.

@@ -17,7 +17,7 @@ internal sealed partial record ListedPackage(string Name, string Architecture, s
             }
         }
 
-        return packages;
+        return [.. packages.Distinct()];
     }
 
     [GeneratedRegex(
