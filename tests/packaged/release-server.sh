@@ -18,11 +18,11 @@ http {
   access_log off;
   $(printf "%s_temp_path $lab/nginx; " client_body proxy fastcgi uwsgi scgi)
   server {
-    listen 8443 ssl; listen 8080;
+    listen 8443 ssl; listen 8442;
     ssl_certificate $lab/release.pem; ssl_certificate_key $lab/release.key;
     location /release/ { root $lab; }
     rewrite ^/latest/(.*) /release/\$1 redirect;
-    rewrite ^/plain/(.*) http://\$host:8080/release/\$1 redirect;
+    rewrite ^/plain/(.*) http://\$host:8442/release/\$1 redirect;
   }
 }
 CONFIG
