@@ -38,9 +38,27 @@ internal static class InterruptedCalls
         {
             admitted.Warnings.Add($"calls among {string.Join(", ", parted.Select(move => move.Name))} can fail until "
                 + "their tasks are replaced, since old and new ones share no network; "
-                + "to avoid that, first deploy them with both the old and the new networks");
+                + "deploy them with both networks first, and then take the callers off the old one");
+            return;
+        }
+
+        foreach (var service in proposal.Updated.Where(each => LosesCalledAddress(proposal, each.Stored, each.Next)))
+        {
+            admitted.Warnings.Add($"{service.Next.Spec.Annotations.Name} loses a virtual IP; "
+                + "callers that have resolved its name fail until they resolve it again, or are restarted");
         }
     }
+
+    private static bool LosesCalledAddress(Proposal proposal, Service stored, Service next)
+    {
+        var lost = VirtualIpNetworksOf(stored).Except(VirtualIpNetworksOf(next)).ToList();
+        return lost.Count > 0 && proposal.After
+            .Where(other => other.Id != next.Id && NetworksOf(other).Overlaps(NetworksOf(next)))
+            .Any(other => proposal.View.Find<Service>(other.Id) is { } caller && NetworksOf(caller).Overlaps(lost));
+    }
+
+    private static HashSet<string> VirtualIpNetworksOf(Service service) =>
+        service.Spec.Endpoint?.Mode == EndpointSpec.Types.ResolutionMode.Dnsrr ? [] : NetworksOf(service);
 
     private static bool ArePartedMeanwhile(Move one, Move other)
     {

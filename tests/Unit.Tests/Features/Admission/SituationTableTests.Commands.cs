@@ -18,6 +18,7 @@ public sealed partial class SituationTableTests
         ["route of a renamed service"] = new(t => t.MovedRouteAsync(), Warned, Silent) { Fronts = WithFiles },
         ["alias of a renamed service"] = new(t => t.MovedAliasAsync(), Warned, Silent) { Fronts = WithFiles },
         ["changed common network"] = new(t => t.ChangedNetworkAsync(), Warned, Silent) { Fronts = WithFiles },
+        ["lost virtual IP"] = new(t => t.LostVirtualIpAsync(), Warned, Silent) { Fronts = WithFiles },
         ["first environment"] = new(t => t.EnvironmentAsync(), Warned, Silent) { Fronts = WithFiles },
         ["new job during a restore"] = new(t => t.JobDuringRestoreAsync(), Refused, Silent) { Fronts = WithFiles },
         ["rollback after a restore"] = new(t => t.RestoredDataAsync(), Warned, Silent) { Fronts = WithFiles },
@@ -83,6 +84,15 @@ public sealed partial class SituationTableTests
         var keys = _isHarmful ? "networks: [back]" : "networks: [default, back]";
         var answer = await DeployAsync(new Edit { Keys = keys }, new Edit("other") { Keys = keys });
         return Outcome(Silent, answer, "share no network");
+    }
+
+    private async Task<string> LostVirtualIpAsync()
+    {
+        const string Both = "networks: [default, back]";
+        Footer = "networks: {back: {}}";
+        var caller = new Edit("other") { Keys = _isHarmful ? Both : "networks: [back]" };
+        await DeployAsync(new Edit { Keys = Both }, caller);
+        return Outcome(Silent, await DeployAsync(new Edit { Keys = "networks: [back]" }, caller), "loses a virtual IP");
     }
 
     private async Task<string> EnvironmentAsync()
