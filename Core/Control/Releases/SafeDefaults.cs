@@ -2,6 +2,7 @@ using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Specs;
 using SwarmOrleans.Orchestration.Objects;
+using SwarmOrleans.Orchestration.Releases;
 using FailureAction = SwarmOrleans.Contracts.UpdateConfig.Types.FailureAction;
 using Order = SwarmOrleans.Contracts.UpdateConfig.Types.UpdateOrder;
 
@@ -101,9 +102,12 @@ internal static class SafeDefaults
             return $"updates {order}, as its update_config says";
         }
 
+        var fallback = StopFirstFallback.NeedsRoom(spec.Task)
+            ? "; without room for a second task, it stops the old one first"
+            : "";
         return UpdateOrders.ObstacleOf(spec) is { } obstacle
             ? $"updates {order}, because it has {obstacle}"
-            : $"updates {order}, because it has a route and nothing that two tasks cannot share";
+            : $"updates {order}, because it has a route and nothing that two tasks cannot share{fallback}";
     }
 
     private static string Suggest(ServiceSpec spec, UpdateDefaults unset)

@@ -203,6 +203,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             // For a scheduled job, that would be a manual run.
             spec.Task.ForceUpdate += _recreated.Contains(name) && spec.Schedule is null ? 1u : 0;
             ProjectSpecs.Complete(view, spec, stored, renewsVolumes: request.RenewedServices.Contains(name));
+            KeepMountOrder(stored.Spec.Task.Container, spec.Task.Container);
             MigrationMarks.Apply(view, spec, stored, request);
             ServiceChange.Check(stored.Spec, spec);
         });
@@ -235,6 +236,21 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         if (next.Task.Container is { PullOptions: null } container)
         {
             container.PullOptions = CredentialScope.Inherited(old, container);
+        }
+    }
+
+    // The engine sorts the mounts by their paths, so another order is no reason to replace a task.
+    private static void KeepMountOrder(ContainerSpec? old, ContainerSpec? next)
+    {
+        if (old is null || next is null || old.Mounts.Count != next.Mounts.Count)
+        {
+            return;
+        }
+
+        if (old.Mounts.ToHashSet().SetEquals(next.Mounts))
+        {
+            next.Mounts.Clear();
+            next.Mounts.AddRange(old.Mounts.Clone());
         }
     }
 

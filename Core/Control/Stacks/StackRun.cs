@@ -112,7 +112,10 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
             service.HasSafeDefaults |= view.Find<Service>(service.Id) is null;
             if (service.Spec.IsRouted() && RequestDecisions.AreMade(view))
             {
-                RequestVerdicts.Open(view.Find<Service>(service.Id), service, view.Tasks.OfService(service.Id));
+                var stored = view.Find<Service>(service.Id);
+                var inheritsRoute = stored is null && service.Spec.ForwardedRoutes()
+                    .Any(route => view.Services.HoldingKey(StoreKeys.Route(route.Name)).Count > 0);
+                RequestVerdicts.Open(stored, service, view.Tasks.OfService(service.Id), inheritsRoute);
             }
         }
 

@@ -29,7 +29,8 @@ public static class RequestVerdicts
     /// <param name="stored">The service before it; null for a new one.</param>
     /// <param name="next">The service after it, which is modified.</param>
     /// <param name="tasks">Its tasks.</param>
-    internal static void Open(Service? stored, Service next, IEnumerable<SwarmTask> tasks)
+    /// <param name="inheritsRoute">It is new, and another service has had one of its routes.</param>
+    internal static void Open(Service? stored, Service next, IEnumerable<SwarmTask> tasks, bool inheritsRoute)
     {
         if (!IsJudged(next) || IsOpen(next) || HasFailed(next))
         {
@@ -45,8 +46,10 @@ public static class RequestVerdicts
         // A version that has failed or is overtaken sets no standard, and an untested one lowers none.
         var last = Of(stored);
         var versions = tasks.Where(task => task.IsWanted()).Select(task => task.SpecVersion?.Index ?? 0);
+        inheritsRoute |= last is { InheritsRoute: true, State: State.Watching or State.Failing or State.Failed };
         var baseline = last?.State switch
         {
+            _ when inheritsRoute => [],
             State.Watching or State.Failing or State.Failed when last.BaselineVersions.Count > 0 =>
                 last.BaselineVersions,
             State.Untested => versions.Concat(last.BaselineVersions),
@@ -55,6 +58,7 @@ public static class RequestVerdicts
         next.RequestVerdict = new RequestVerdict
         {
             SpecVersion = next.SpecVersion.Index,
+            InheritsRoute = inheritsRoute,
             BaselineVersions = { baseline.Distinct().Order().TakeLast(MaxBaselineVersions) },
         };
     }

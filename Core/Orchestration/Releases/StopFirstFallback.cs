@@ -42,11 +42,10 @@ internal static class StopFirstFallback
     }
 
     /// <summary>An old task can keep its successor off its node.</summary>
-    public static bool NeedsRoom(Workspace work)
-    {
-        var spec = work.Service.Spec.Task;
-        return spec.Resources?.Reservations?.CalculateSize() > 0 || spec.Placement?.MaxReplicas > 0;
-    }
+    public static bool NeedsRoom(Workspace work) => NeedsRoom(work.Service.Spec.Task);
+
+    public static bool NeedsRoom(TaskSpec spec) =>
+        spec.Resources?.Reservations?.CalculateSize() > 0 || spec.Placement?.MaxReplicas > 0;
 
     public static bool IsStopping(Workspace work, SwarmTask task) =>
         !task.IsWanted() && !task.IsSpent() && !TaskFacts.HasLostItsTasks(work.NodeOf(task));

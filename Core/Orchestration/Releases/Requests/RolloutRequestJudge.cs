@@ -172,6 +172,11 @@ internal sealed class RolloutRequestJudge
             : "too few of its requests were for paths that an earlier version was answering";
     }
 
-    private RequestVerdict With(State state) =>
-        new() { State = state, SpecVersion = _verdict.SpecVersion, BaselineVersions = { _verdict.BaselineVersions } };
+    private RequestVerdict With(State state) => new()
+    {
+        State = state,
+        SpecVersion = _verdict.SpecVersion,
+        BaselineVersions = { _verdict.BaselineVersions },
+        InheritsRoute = _verdict.InheritsRoute,
+    };
 }

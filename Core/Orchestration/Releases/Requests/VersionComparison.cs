@@ -33,6 +33,12 @@ internal sealed class VersionComparison
         _oldPaths = Old.ByPath();
         _answered = [.. _oldPaths.Where(path => WasAnswered(path.Value)).Select(path => path.Key)];
         _answered.UnionWith(verdict.AnsweredPaths);
+        if (verdict.InheritsRoute)
+        {
+            // Nobody knows how long its requests usually wait.
+            _answered.UnionWith(New.Where(group => group.Outcome != Outcome.Unanswered).ByPath().Keys);
+        }
+
         _usualWaits = _oldPaths.Where(path => UsuallyWaits(path.Value) && !verdict.AnsweredPaths.Contains(path.Key))
             .ToDictionary(path => path.Key, path => path.Value.Groups.Max(group => group.WaitMilliseconds));
         Judged = New.Where(IsJudged);

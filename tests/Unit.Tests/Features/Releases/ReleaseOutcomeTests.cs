@@ -248,6 +248,23 @@ public sealed class ReleaseOutcomeTests
     }
 
     [Fact]
+    public async Task ReorderedMounts_MakeNoRelease()
+    {
+        await _world.DeployAsync(WithMounts("/a", "/b"));
+
+        Assert.Null((await _world.StartAsync(WithMounts("/b", "/a"))).Release);
+        Assert.NotNull((await _world.StartAsync(WithMounts("/b", "/c"))).Release);
+
+        static ServiceSpec WithMounts(params string[] targets)
+        {
+            var spec = Spec("web", "good:1");
+            var mounts = targets.Select(target => new Mount { Type = Mount.Types.Type.Tmpfs, Target = target });
+            spec.Task.Container.Mounts.AddRange(mounts);
+            return spec;
+        }
+    }
+
+    [Fact]
     public async Task RenamedRoutedService_GetsAWarning()
     {
         await _world.DeployAsync(Routed("good:1"));

@@ -66,6 +66,34 @@ public sealed class RequestVerdictTests
         Assert.Equal(outcome, (await UpdateAsync()).Outcome);
     }
 
+    [Theory]
+    [InlineData(502, Outcome.Failed)]
+    [InlineData(200, Outcome.Succeeded)]
+    public async Task RenamedService_IsJudged_AndSoIsAnAttemptedFix(int answer, Outcome outcome)
+    {
+        await _world.DeployAsync(Web("good:1", spec => spec.Annotations.Name = "shop_former"));
+        _visitors.Answer = visit => visit.Image == "good:4" ? 200 : answer;
+
+        Assert.Equal(outcome, (await _world.DeployAsync(Routed("good:2"))).Outcome);
+        Assert.Equal(answer == 200, (await _world.DeployAsync(Routed("good:3"))).Outcome == Outcome.Succeeded);
+        Assert.Equal(Outcome.Succeeded, (await _world.DeployAsync(Routed("good:4"))).Outcome);
+    }
+
+    [Fact]
+    public async Task LastGoodTask_Stays_ThoughTheFirstErrorsAreReportedLate()
+    {
+        _visitors.Answer = visit => visit.IsNew ? 502 : 200;
+        await _world.DeployAsync(Routed("good:1", 2));
+        _visitors.IsProxyReachable = false;
+        var started = await _world.StartAsync(Routed("good:2", 2));
+        await _world.PassAsync(5);
+        _visitors.IsProxyReachable = true;
+        await _world.PassAsync(10);
+
+        Assert.Single(_world.Serving("web"), task => task.Spec.Container.Image == "good:1");
+        Assert.Equal(Outcome.RolledBack, (await _world.EndAsync(started)).Outcome);
+    }
+
     [Fact]
     public async Task AddedHostThatFails_FailsNoRelease_WhileTheFirstOneWorks()
     {

@@ -47,7 +47,7 @@ internal sealed class Visitors
     private ReportedRequests Step()
     {
         _waiting.RemoveAll(waiting => TryEnd(waiting.Request, waiting.IsAnswered));
-        var tasks = _world.Serving("web");
+        var tasks = _world.Service("web") is null ? [] : _world.Serving("web");
         foreach (var target in Targets.Where(_ => tasks.Count > 0))
         {
             _turn++;
