@@ -72,7 +72,8 @@ internal sealed class OperationWait(GlobalOptions globals, ParseResult result)
     {
         { Error.Length: > 0 } => $"rolling back: {operation.Error}{(operation.Note.Length > 0 ? "; " : "")}{operation.Note}",
         { Phase: Phase.Copying, Note.Length: 0, Type: VolumeOperation.Types.Type.Move } =>
-            $"copying {string.Join(", ", operation.Volumes)}: {Text.Size(operation.CopiedBytes)} of about {Text.Size(operation.TotalBytes)}",
+            $"copying {string.Join(", ", operation.Volumes)}: {Text.Size(operation.CopiedBytes)} "
+                + $"of about {Text.Size(Math.Max(operation.TotalBytes, operation.CopiedBytes))}",
         _ => operation.Note,
     };
 }

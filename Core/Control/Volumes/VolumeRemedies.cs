@@ -40,7 +40,7 @@ internal sealed class VolumeRemedies(StoreView view, IVolumeBackups backups, IRe
         if (isUp)
         {
             yield return isActive
-                ? Remedy.Manual($"make room on {_node}, or change the service so that it may run there")
+                ? Remedy.Manual($"make room on {_node}, or change its labels or the service so that they match")
                 : Remedy.Run($"let {_node} run tasks again", $"node activate {_node}");
         }
         else if (node is not null)
