@@ -41,6 +41,8 @@ internal sealed class Machines(TestLab lab, Operator @operator, History history)
     /// <summary>Erases the host once the swarm has said that it may leave.</summary>
     public async Task<bool> FinishRetirementAsync(Host host)
     {
+        // Once it is demoted, it has no control socket.
+        lab.Swarm.Contact = lab.Hosts.First(other => other != host);
         await lab.Swarm.UntilReadyAsync(lab.Hosts);
         if (!await history.ExpectAsync($"{host} may leave", () => TryEmptyAsync(host)))
         {
