@@ -20,8 +20,8 @@ public static class ForeignManager
         if (joinAddress.Length > 0 && !hadSession && IsUntrusted(failure))
         {
             throw new JoinException(
-                $"the manager at {joinAddress} does not belong to the cluster that issued this node's certificate; "
-                + "remove the state directory to join another cluster",
+                $"the manager at {joinAddress} does not belong to the cluster that issued this node's certificate, "
+                + "or one of the two clocks is wrong; remove the state directory to join another cluster",
                 isFinal: true,
                 failure);
         }

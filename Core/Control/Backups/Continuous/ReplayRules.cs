@@ -143,8 +143,8 @@ public static class ReplayRules
             if (streams.Any(stream => stream.OpenChain() is not null))
             {
                 plan.NextSteps.Add(
-                    $"New commits in {row.Title()} have no backup until \"swarmctl backup ls\" "
-                    + "shows its continuous backups as ok.");
+                    $"New commits in {row.Title()} have no continuous backup until \"swarmctl backup ls\" "
+                    + "shows that as ok.");
             }
         }
     }
