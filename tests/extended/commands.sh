@@ -74,10 +74,6 @@ differential() {
   DIFFERENTIAL_SEEDS=${DIFFERENTIAL_SEEDS:-1-20,74,100-105} \
     end_to_end -showLiveOutput -class '*.ComposeDifferentialTests'
 }
-settings() {
-  end_to_end -class '*.HostSettingsTests' -class '*.StartOrderTests' -class '*.ScheduledJobTests' &&
-    tests/networks/settings.sh
-}
 properties() {
   local project file classes status=0
   for project in tests/*.Tests; do
