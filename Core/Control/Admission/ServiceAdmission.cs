@@ -78,6 +78,7 @@ internal static class ServiceAdmission
         MovedRoutes.Warn,
         InterruptedCalls.WarnOfMovedAliases,
         InterruptedCalls.WarnOfChangedNetworks,
+        UncheckedRollouts.Warn,
 
         // These warn of settings that do not do what they seem to.
         SettingWarningRules.WarnOfPolicies,

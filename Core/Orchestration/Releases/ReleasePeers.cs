@@ -45,7 +45,7 @@ internal sealed class ReleasePeers(ServiceInput input)
 
     public static ReleasePeers Of(Workspace work) => work.GetOrCreate(input => new ReleasePeers(input));
 
-    private static bool ReportsReadiness(ServiceSpec spec) =>
+    public static bool ReportsReadiness(ServiceSpec spec) =>
         spec.IsRouted()
         || ReadinessLabel.Of(spec) is not null
         || spec.Task.Container?.Healthcheck?.Test is [not "NONE", ..];

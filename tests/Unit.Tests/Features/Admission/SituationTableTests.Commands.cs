@@ -19,6 +19,7 @@ public sealed partial class SituationTableTests
         ["alias of a renamed service"] = new(t => t.MovedAliasAsync(), Warned, Silent) { Fronts = WithFiles },
         ["changed common network"] = new(t => t.ChangedNetworkAsync(), Warned, Silent) { Fronts = WithFiles },
         ["lost virtual IP"] = new(t => t.LostVirtualIpAsync(), Warned, Silent) { Fronts = WithFiles },
+        ["unchecked rollout"] = new(t => t.UncheckedAsync(), Warned, Silent) { Fronts = [FrontEnd.Compose] },
         ["first environment"] = new(t => t.EnvironmentAsync(), Warned, Silent) { Fronts = WithFiles },
         ["new job during a restore"] = new(t => t.JobDuringRestoreAsync(), Refused, Silent) { Fronts = WithFiles },
         ["rollback after a restore"] = new(t => t.RestoredDataAsync(), Warned, Silent) { Fronts = WithFiles },
@@ -93,6 +94,13 @@ public sealed partial class SituationTableTests
         var caller = new Edit("other") { Keys = _isHarmful ? Both : "networks: [back]" };
         await DeployAsync(new Edit { Keys = Both }, caller);
         return Outcome(Silent, await DeployAsync(new Edit { Keys = "networks: [back]" }, caller), "loses a virtual IP");
+    }
+
+    private async Task<string> UncheckedAsync()
+    {
+        var called = new Edit { Replicas = 2, Setting = _isHarmful ? null : "ready=80" };
+        await DeployAsync(called, new Edit("other") { Keys = "depends_on: [web]" });
+        return await AskAsync(new Edit { Image = "good:2" }, "get calls before they listen");
     }
 
     private async Task<string> EnvironmentAsync()
