@@ -39,7 +39,7 @@ public sealed class Retirements(
         {
             // The work that is waited for would make the plan of a move fail.
             var names = new NodeTies(view, requested).Movable.Select(volume => volume.Name);
-            plan.Effects.AddRange(names.Select(name => $"volume {name} moves, and its services stop meanwhile"));
+            plan.Effects.AddRange(names.Select(name => $"volume {name} moves, and stops any service that uses it"));
         }
 
         return plan;

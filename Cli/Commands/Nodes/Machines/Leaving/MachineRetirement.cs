@@ -9,6 +9,8 @@ namespace SwarmOrleans.Cli.Commands.Nodes;
 /// <summary><c>swarmctl node retire</c>: follows the managers' part, and then has the machine leave.</summary>
 internal sealed class MachineRetirement(MachineRun run, SwarmAccess swarm, Inventory inventory, Node node)
 {
+    private const int MaxAttempts = 10;
+
     private static readonly TimeSpan OutageTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(35);
 
@@ -33,7 +35,7 @@ internal sealed class MachineRetirement(MachineRun run, SwarmAccess swarm, Inven
             return 0;
         }
 
-        await swarm.Maintenance.RetireNodeAsync(request, PlanOptions);
+        await BeginAsync(request);
         Say($"retiring; the managers go on without this command, until: swarmctl node retire {_name} --cancel");
         await FollowAsync();
         await LeaveAsync(machine);
@@ -112,6 +114,23 @@ internal sealed class MachineRetirement(MachineRun run, SwarmAccess swarm, Inven
 
         Warn(plan.Effects.Concat(plan.Waits));
         MachineRun.Refuse(plan.Obstacles.Select(obstacle => $"{_name}: {obstacle}"));
+    }
+
+    private async Task BeginAsync(RetireNodeRequest request)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await swarm.Maintenance.RetireNodeAsync(request, PlanOptions);
+                return;
+            }
+            catch (RpcException e) when (e.StatusCode == StatusCode.FailedPrecondition && attempt < MaxAttempts)
+            {
+                // A backup may have begun since the check, which waits for it, and refuses a lasting obstacle.
+                await CheckAsync(request);
+            }
+        }
     }
 
     private async Task FollowAsync()

@@ -58,6 +58,11 @@ internal sealed class ModelMaintenance(ModelSwarm swarm)
 
     public Task<MaintenancePlan> RetireNode(RetireNodeRequest request, ServerCallContext context)
     {
+        if (swarm.Events.Remove("backup begins"))
+        {
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, "the cluster state is being backed up"));
+        }
+
         Find(request.NodeId).Stored.Retirement = new NodeRetirement { CanLeave = true };
         Find(request.NodeId).Role = NodeRole.Worker;
         return PlanRetirement(request, context);

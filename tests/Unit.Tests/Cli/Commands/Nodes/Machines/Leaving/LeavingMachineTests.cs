@@ -25,6 +25,18 @@ public sealed class LeavingMachineTests
     }
 
     [Fact]
+    public async Task Retirement_ThatABackupOvertakes_GoesOn()
+    {
+        using var swarm = await CreateAsync();
+        swarm.Events.Add("backup begins");
+
+        await swarm.RetireAsync("m2");
+
+        Assert.DoesNotContain("backup begins", swarm.Events);
+        Assert.True(swarm.Machines[1].IsRemoved);
+    }
+
+    [Fact]
     public async Task Retirement_WithoutItsMachine_RemovesNoRunningNode()
     {
         using var swarm = await CreateAsync();
