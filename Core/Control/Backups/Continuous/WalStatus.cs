@@ -32,6 +32,25 @@ public static class WalStatus
     /// <summary>For a volume or a bind mount.</summary>
     public static RecoveryPoint RecoveryPointOf(StoreView view, BackupUnit unit, DateTimeOffset now)
     {
+        var point = NewestPointOf(view, unit, now);
+
+        // Backups of content that a restore has replaced do not protect what is there now.
+        var restore = ReplacedContent.RestoreAfter(view, unit.Volume, unit.Claims.Select(c => c.Id), point.Time);
+        if (restore is { Snapshot: not null })
+        {
+            point.Time = restore.Progress.RestoredTime;
+        }
+        else if (restore is not null)
+        {
+            var known = KnownSnapshots.Of(view, unit.Volume, [unit.Owner]).FindAll(each => !each.IsDamaged);
+            point.Time = known.FindLast(snapshot => snapshot.Time <= restore.Progress.RestoredTime)?.Time;
+        }
+
+        return point;
+    }
+
+    private static RecoveryPoint NewestPointOf(StoreView view, BackupUnit unit, DateTimeOffset now)
+    {
         var record = view.Find<BackupRecord>(unit.Id);
         var last = KnownSnapshots.Of(view, unit.Volume, [unit.Owner]).FindLast(IsUsable);
         var point = new RecoveryPoint { Time = last?.Time };

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Store;
@@ -51,21 +52,25 @@ public static class ReplacedContent
             + $"to get what that restore put in place, choose {choice}");
     }
 
-    // The last restore of a lost volume, if it went back to before this snapshot. An upgrade keeps the rows.
-    private static VolumeRestore? RestoreAfter(StoreView view, VolumeRestore row, BackupSnapshot snapshot)
+    /// <summary>A volume's last restore, if it went back to before that time. An upgrade keeps the rows.</summary>
+    internal static VolumeRestore? RestoreAfter(
+        StoreView view, string volume, IEnumerable<string> claimIds, Timestamp? time)
     {
         var last = view.All<VolumeRestore>()
             .Where(other => other.Progress is { Outcome: Outcome.Succeeded })
-            .Where(other => other.Volume == row.Volume && other.ClaimIds.Intersect(row.ClaimIds).Any())
+            .Where(other => other.Volume == volume && other.ClaimIds.Intersect(claimIds).Any())
             .MaxBy(other => other.Progress.Sequence);
-        if (!row.ChangesNode() || last?.Progress is not { EndedAt: { } ended, RestoredTime: { } restored })
+        if (last?.Progress is not { EndedAt: { } ended, RestoredTime: { } restored })
         {
             return null;
         }
 
         var isUpgrade = last.Progress.UndoesId.Length == 0
             && RestoreFacts.GroupOf(view, last).Any(other => other.Plan?.Upgrade is not null);
-        var isBetween = snapshot.Time is { } time && restored < time && time < ended;
+        var isBetween = time is not null && restored < time && time < ended;
         return isBetween && !isUpgrade ? last : null;
     }
+
+    private static VolumeRestore? RestoreAfter(StoreView view, VolumeRestore row, BackupSnapshot snapshot) =>
+        row.ChangesNode() ? RestoreAfter(view, row.Volume, row.ClaimIds, snapshot.Time) : null;
 }
