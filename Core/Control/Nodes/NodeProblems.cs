@@ -65,8 +65,10 @@ public static class NodeProblems
         // A drained node is in maintenance, and one without a description has never finished joining.
         var isExpected = node.IsDrained() || node.Description is null;
         var cause = node.Status.Message.Length > 0 ? $"it is down: {node.Status.Message}" : "it is down";
-        Remedy[] remedies =
-            [MachineRemedies.Start(view, node), LostNodeRemedy.Of(view, node.Id), NodeRemedies.Remove(view, node)];
+
+        // The problems of its services then offer the rejoined machine's copy first, and the restore after it.
+        var restore = LostNodeRemedy.Of(view, node.Id).If(!VolumeRemedies.HasRejoined(view, node.Id));
+        Remedy[] remedies = [MachineRemedies.Start(view, node), restore, NodeRemedies.Remove(view, node)];
         var severity = isExpected ? Severity.Advice : Severity.Warning;
         return new Symptom(ProblemKinds.NodeDown, severity, ProblemObjects.Of(node), cause, remedies)
         {

@@ -32,6 +32,12 @@ internal sealed class VolumeRemedies(StoreView view, IVolumeBackups backups, IRe
             .OrderBy(other => other.Volume, StringComparer.Ordinal),
     ];
 
+    /// <summary>Whether a connected node of the same name has a copy of a volume that is claimed on this one.</summary>
+    public static bool HasRejoined(StoreView view, string nodeId) => view.LocalVolumes.ClaimsOn(nodeId)
+        .SelectMany(claim => view.LocalVolumes.CopiesOf(claim.Volume))
+        .Where(copy => copy.NodeId != nodeId && !copy.IsMissing && view.IsConnected(copy.NodeId))
+        .Any(copy => view.NodeName(copy.NodeId) == view.NodeName(nodeId));
+
     /// <summary>For data on a node that cannot run the task.</summary>
     public IEnumerable<Remedy> OfUnusableNode(Node? node)
     {
@@ -177,8 +183,14 @@ internal sealed class VolumeRemedies(StoreView view, IVolumeBackups backups, IRe
 
     private bool HasSameName(string nodeId) => view.NodeName(nodeId) == view.NodeName(_nodeId);
 
-    private IEnumerable<Remedy> OtherCopies() =>
-        OtherCopyNodes().Select(id => Claim(id).Losing($"all that was written only to the copy on {_node}"));
+    private IEnumerable<Remedy> OtherCopies()
+    {
+        foreach (var id in OtherCopyNodes())
+        {
+            var lead = HasSameName(id) ? "nothing if that is the same disk, and otherwise " : "";
+            yield return Claim(id).Losing($"{lead}all that was written only to the copy on {_node}");
+        }
+    }
 
     private IEnumerable<string> OtherCopyNodes() => view.LocalVolumes.CopiesOf(claims[0].Volume)
         .Select(copy => copy.NodeId)

@@ -33,6 +33,23 @@ public sealed class VolumeRemedyTests : RemedyTest
         Assert.Equal(["swarmctl backup restore --lost-node a"], problem.Remedies[1].Commands);
     }
 
+    [Fact]
+    public async Task BelowReplicas_OnAMachineThatHasRejoined_OffersItsCopyBeforeARestore()
+    {
+        var world = await StartAsync(VolumeAffinity.Require);
+        var snapshot = new BackupSnapshot { Id = "0123456789", Time = new() { Seconds = 3600 } };
+        Create(new BackupTarget { Id = BackupTarget.RowId });
+        Create(new BackupRecord { Id = "volumes/data/db.1", LastGood = new() { Snapshot = snapshot } });
+        Change<Node>("c", node => node.Description.Hostname = "a");
+        await world.Swarm.ReportAsync("c", "data");
+        SetState("a", State.Down);
+
+        await PassAsync(5);
+
+        Assert.Matches("(?s)volume claim.*nothing if that is the same disk.*--lost-node", Status());
+        Assert.DoesNotMatch("(?s)--lost-node.*volume claim", Status());
+    }
+
     [Theory]
     [InlineData(1, "use the copy on c")]
     [InlineData(2, "start empty")]
