@@ -3,6 +3,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Agent.Networks;
+using SwarmOrleans.Agent.Tasks;
 using SwarmOrleans.Agent.Volumes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Restic;
@@ -25,6 +26,7 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
     private readonly AsyncSignal _ordered = new();
     private readonly DiskFlush _disk = new(directory, time);
     private readonly HostChecks _host = new(root: "");
+    private readonly ReplacedBinds _binds = new(HostSources.Local, "/proc");
     private SessionMessage? _order;
 
     /// <summary>Queues the message's diagnostic request, if any.</summary>
@@ -40,8 +42,10 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
     /// <summary>Handles the diagnostic requests of one session until cancelled.</summary>
     /// <param name="manager">Calls to the manager of the session.</param>
     /// <param name="sweeper">Knows the containers that are left alone; null for an executor without containers.</param>
+    /// <param name="worker">Has the tasks.</param>
     /// <param name="cancellationToken">Stops the loop.</param>
-    internal async Task RunAsync(CallInvoker manager, LeftoverSweeper? sweeper, CancellationToken cancellationToken)
+    internal async Task RunAsync(
+        CallInvoker manager, LeftoverSweeper? sweeper, Worker? worker, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -56,8 +60,15 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
             try
             {
                 var foreign = ListForeignAsync(sweeper, cancellationToken);
+                var binds = Task.Run(
+                    () => _binds.FindAsync(worker?.ServiceTasks() ?? [], cancellationToken), cancellationToken);
                 var report = await RunChecksAsync(order, message.Managers.Select(m => m.Peer), manager, cancellationToken);
                 report.ForeignContainers.AddRange(await foreign);
+                if (await binds.WithinAsync(CheckTimeout, time, cancellationToken))
+                {
+                    report.ReplacedBinds.AddRange(await binds);
+                }
+
                 await new Doctor.DoctorClient(manager).ReportAsync(
                     new ReportRequest { OrderId = order.Id, Examination = report }, deadline: TimeProvider.System.GetUtcNow().UtcDateTime + CheckTimeout, cancellationToken: cancellationToken);
             }

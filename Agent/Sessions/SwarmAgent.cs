@@ -336,7 +336,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
 
     // It awaits the delay itself: a cancelled delay tells whoever holds it from another thread.
     private async Task RunDiagnosticsAsync(CallInvoker? manager, CancellationToken cancellationToken) => await (options.Diagnostics is { } diagnostics && manager is not null
-        ? diagnostics.RunAsync(manager, _guard?.Sweeper, cancellationToken)
+        ? diagnostics.RunAsync(manager, _guard?.Sweeper, _worker, cancellationToken)
         : Task.Delay(Timeout.InfiniteTimeSpan, options.TimeProvider, cancellationToken));
 
     private async Task GuardVolumesAsync(IGuardClient? manager, CancellationToken cancellationToken)

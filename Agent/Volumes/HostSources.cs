@@ -24,6 +24,8 @@ internal sealed class HostSources(string root, string mountTable, TimeProvider t
         ? new("", "/proc/self/mountinfo", TimeProvider.System)
         : new("/proc/1/root", "/proc/1/mountinfo", TimeProvider.System);
 
+    public string MountTable => mountTable;
+
     /// <summary>As <see cref="Observe"/>, but a network file system that hangs blocks only one thread.</summary>
     /// <exception cref="TaskException">The file system does not answer.</exception>
     public async Task<ObservedSource?> ObserveAsync(string path, CancellationToken cancellationToken)

@@ -101,4 +101,5 @@ internal static class ProblemKinds
     public const string ChecksTimeout = "checks-timeout";
     public const string NotConverted = "not-converted";
     public const string LeftoverContainer = "leftover-container";
+    public const string ReplacedBind = "replaced-bind";
 }

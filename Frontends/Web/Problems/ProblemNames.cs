@@ -16,6 +16,7 @@ internal static class ProblemNames
         "node-pressure" => "short of resources",
         "second-server" => "second database server",
         "volume-left" => "volume left behind",
+        "replaced-bind" => "source of a bind mount replaced",
         "route-failing" => "failing requests",
         "default-sni" => "default certificate",
         "local-ca" => "local certificate authority",

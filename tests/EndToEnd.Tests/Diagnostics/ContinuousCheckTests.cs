@@ -48,6 +48,28 @@ public sealed class ContinuousCheckTests : LabTest
         await Hosts[0].UntilPrintsAsync(Status, "No problems found");
     }
 
+    [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
+    public async Task BoundDirectory_ThatIsMovedOrDeleted_IsListed_UntilItsServiceStartsAgain()
+    {
+        const string Uploads = "/var/lib/shop/uploads";
+        await StartAsync(new LabOptions { Hosts = 1 });
+        var host = Hosts[0];
+        await host.ShellAsync($"mkdir -p {Uploads}");
+        await CreateAsync($"web --detach=false --mount type=bind,source={Uploads},target=/uploads");
+
+        foreach (var removal in (string[])["mv /var/lib/shop /var/lib/former", "rm -r /var/lib/shop"])
+        {
+            await host.ShellAsync(removal);
+            await host.UntilPrintsAsync("swarmctl doctor || true", $"{Uploads} was deleted, moved or replaced");
+
+            await host.ShellAsync($"swarmctl service stop web && mkdir -p {Uploads} && swarmctl service start web");
+            await Swarm.UntilRunningAsync("web");
+            await host.ShellAsync($"swarmctl exec web touch /uploads/new && test -e {Uploads}/new");
+            await host.UntilPrintsAsync(Status, "No problems found");
+        }
+    }
+
     private Task<string> CreateAsync(string arguments) =>
         Hosts[0].ShellAsync($"swarmctl service create --image tiny --name {arguments}");
 

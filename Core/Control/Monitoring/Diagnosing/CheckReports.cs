@@ -65,6 +65,7 @@ public static class CheckReports
         NeedsReboot = result.NeedsReboot,
         TaskChecks = { result.TaskChecks.Where(check => IsFailed(view, node, check)).Take(MaxItems).Select(Reduce) },
         ForeignContainers = { result.ForeignContainers.Where(c => c.Remedy.Length > 0).Take(MaxItems).Select(Reduce) },
+        ReplacedBinds = { result.ReplacedBinds.Where(bind => IsOn(view, node, bind)).Take(MaxItems).Select(Reduce) },
     };
 
     // The node has not taken up the certificate that the store has for it.
@@ -81,6 +82,9 @@ public static class CheckReports
 
     private static bool IsFailed(StoreView view, Node node, TaskNetworkCheck check) =>
         check.DnsProblem.Length + check.PeerProblem.Length > 0 && view.Find<SwarmTask>(check.TaskId)?.NodeId == node.Id;
+
+    private static bool IsOn(StoreView view, Node node, ReplacedBind bind) =>
+        view.Find<SwarmTask>(bind.TaskId)?.NodeId == node.Id;
 
     private static IEnumerable<Way> Failed(StoreView view, IEnumerable<Way> paths) => paths
         .Where(path => path.Problem.Length > 0 || path.LosesLongRequests)
@@ -112,6 +116,8 @@ public static class CheckReports
 
     private static ForeignContainer Reduce(ForeignContainer container) =>
         new() { Name = Name(container.Name), Reason = Text(container.Reason), Remedy = Text(container.Remedy) };
+
+    private static ReplacedBind Reduce(ReplacedBind bind) => new() { TaskId = bind.TaskId, Source = Text(bind.Source) };
 
     private static string Name(string text) => Truncation.To(MaxName, text);
 

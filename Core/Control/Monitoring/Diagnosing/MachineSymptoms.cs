@@ -22,6 +22,7 @@ internal static class MachineSymptoms
             .Concat(OfAgent(subject, node))
             .Concat(OfHost(subject, node))
             .Concat(OfRestic(view, subject, node))
+            .Concat(OfBinds(view, subject, node))
             .Concat(OfNetworking(subject, node))
             .Concat(node.TaskChecks.SelectMany(check => OfTask(view, subject, check)));
     }
@@ -116,6 +117,29 @@ internal static class MachineSymptoms
         else if (view.LocalVolumes.ClaimsOn(node.NodeId).Count > 0)
         {
             yield return Advice(ProblemKinds.NoRestic, subject, cause, remedy);
+        }
+    }
+
+    private static IEnumerable<Symptom> OfBinds(StoreView view, ProblemObject subject, NodeExamination node)
+    {
+        var listed = new HashSet<(string ServiceId, string Source)>();
+        foreach (var bind in node.ReplacedBinds)
+        {
+            var task = view.Find<SwarmTask>(bind.TaskId);
+            var owner = view.Find<Service>(task?.ServiceId ?? "");
+            if (task is null || owner is null || !task.IsWanted() || !listed.Add((owner.Id, bind.Source)))
+            {
+                continue;
+            }
+
+            var name = owner.Spec.Annotations.Name;
+            var cause = $"{bind.Source} was deleted, moved or replaced, and {name} still has the former directory; "
+                + "writes there fail, or reach neither that path nor its backups";
+            var remedy = Remedy.Manual(
+                $"run \"swarmctl service stop {name}\", put the directory with its data at that path, "
+                + $"and run \"swarmctl service start {name}\"");
+            var symptom = Warning(ProblemKinds.ReplacedBind, subject, cause, remedy);
+            yield return symptom with { Id = $"{symptom.Id}/{owner.Id}{bind.Source}" };
         }
     }
 

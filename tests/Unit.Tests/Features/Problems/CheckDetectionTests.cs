@@ -120,6 +120,15 @@ public sealed class CheckDetectionTests : RemedyTest
         await DetectAsync(Severity.Advice, "allow the data path port", node => node.TaskChecks.Add(check));
     }
 
+    [Fact]
+    public async Task ReplacedBind_IsListedWhileItLasts()
+    {
+        var bind = new ReplacedBind { TaskId = await StartTaskAsync(), Source = "/srv/shop/uploads" };
+
+        await DetectAsync(
+            Severity.Warning, "run \"swarmctl service stop shop_web\"", node => node.ReplacedBinds.Add(bind));
+    }
+
     private async Task<string> StartTaskAsync()
     {
         await CtlAsync("service create --name shop_web --image good --constraint node.hostname==b");
