@@ -48,6 +48,7 @@ public sealed class VolumeRemedyTests : RemedyTest
 
         Assert.Matches("(?s)volume claim.*nothing if that is the same disk.*--lost-node", Status());
         Assert.DoesNotMatch("(?s)--lost-node.*volume claim", Status());
+        await RemedyAsync("use the copy on a", choice: 1);
     }
 
     [Theory]

@@ -60,7 +60,8 @@ internal sealed class ModelMaintenance(ModelSwarm swarm)
     {
         if (swarm.Events.Remove("backup begins"))
         {
-            throw new RpcException(new Status(StatusCode.FailedPrecondition, "the cluster state is being backed up"));
+            var status = new Status(StatusCode.FailedPrecondition, "the cluster state is being backed up");
+            return Task.FromException<MaintenancePlan>(new RpcException(status));
         }
 
         Find(request.NodeId).Stored.Retirement = new NodeRetirement { CanLeave = true };
