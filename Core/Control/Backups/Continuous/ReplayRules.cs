@@ -144,7 +144,7 @@ public static class ReplayRules
             {
                 plan.NextSteps.Add(
                     $"New commits in {row.Title()} have no continuous backup until \"swarmctl backup ls\" "
-                    + "shows that as ok.");
+                    + "shows that as streaming.");
             }
         }
     }
