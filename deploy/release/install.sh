@@ -6,9 +6,13 @@
 {
   set -eu
   fail() { echo "install.sh: $1" >&2; exit 1; }
+  fail_to_write() { fail "cannot write to $work; if its disk is full, free space or set TMPDIR"; }
   download() { # NAME MAX-BYTES
     curl -fsSL --globoff --proto '=https' --connect-timeout 60 --speed-time 60 --max-filesize "$2" \
-      -o "$work/$1" "$url/$1" || fail "cannot download $url/$1"
+      -o "$work/$1" "$url/$1" || case $? in
+      23) fail_to_write ;;
+      *) fail "cannot download $url/$1" ;;
+    esac
   }
   checksum() { if command -v sha256sum > /dev/null; then sha256sum; else shasum -a 256; fi; }
 
@@ -45,7 +49,7 @@
   download "$archive" 1073741824
   checksum < "$work/$archive" | grep -qi "^${line%% *}" ||
     fail "the download of $archive is damaged: it does not match $url/SHA256SUMS"
-  tar -xzf "$work/$archive" -C "$work" swarmctl
+  tar -xzf "$work/$archive" -C "$work" swarmctl || fail_to_write
 
   sudo=''
   if ! mkdir -p "$directory" 2> /dev/null || [ ! -w "$directory" ]; then

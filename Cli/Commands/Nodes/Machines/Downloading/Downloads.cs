@@ -11,9 +11,20 @@ internal sealed class Downloads(Func<HttpMessageHandler> createHandler, TimeProv
 
     private DirectoryInfo? _directory;
 
+    /// <summary>The one that the handlers use; for messages.</summary>
+    public IWebProxy Proxy { get; init; } = HttpClient.DefaultProxy;
+
     public string PathFor(string name)
     {
-        _directory ??= Directory.CreateTempSubdirectory("swarmctl-");
+        try
+        {
+            _directory ??= Directory.CreateTempSubdirectory("swarmctl-");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new CommandException($"cannot create a directory in {Path.GetTempPath()} (TMPDIR): {e.Message}");
+        }
+
         return Path.Combine(_directory.FullName, name);
     }
 
@@ -29,15 +40,25 @@ internal sealed class Downloads(Func<HttpMessageHandler> createHandler, TimeProv
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new CommandException($"--package: cannot download {url}: no data for a minute");
+            throw new CommandException($"--package: cannot download {Describe(url)}: no data for a minute");
+        }
+        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ProxyTunnelError)
+        {
+            // Its message has the proxy's password.
+            var cause = e.StatusCode is { } status ? $"answers with status {(int)status}" : "opens no tunnel";
+            throw new CommandException($"--package: cannot download {Describe(url)}: the proxy {cause}");
         }
         catch (Exception e) when (e is HttpRequestException or IOException)
         {
-            throw new CommandException($"--package: cannot download {url}: {e.GetBaseException().Message}");
+            throw new CommandException($"--package: cannot download {Describe(url)}: {e.GetBaseException().Message}");
         }
     }
 
     public void Dispose() => _directory?.Delete(recursive: true);
+
+    private string Describe(Uri url) => !Proxy.IsBypassed(url) && Proxy.GetProxy(url) is { } proxy
+        ? $"{url} through the proxy {proxy.Host}:{proxy.Port}"
+        : $"{url}";
 
     private async Task CopyAsync(Uri url, Stream file, long maxBytes, CancellationToken cancellationToken)
     {

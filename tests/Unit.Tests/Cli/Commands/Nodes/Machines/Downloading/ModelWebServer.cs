@@ -13,9 +13,12 @@ internal sealed class ModelWebServer : IDisposable
 
     private readonly FakeTimeProvider _time = new();
 
-    public ModelWebServer() => Downloads = new Downloads(() => new Handler(this), _time);
+    public ModelWebServer() => Downloads = new Downloads(() => new Handler(this), _time) { Proxy = Proxy };
 
     public Downloads Downloads { get; }
+
+    /// <summary>Once it has an address, it refuses every tunnel.</summary>
+    public WebProxy Proxy { get; } = new();
 
     public Dictionary<string, byte[]> Files { get; } = [];
 
@@ -41,6 +44,12 @@ internal sealed class ModelWebServer : IDisposable
             if (server.IsSilent)
             {
                 server._time.Advance(Downloads.IdleTimeout);
+            }
+
+            if (server.Proxy.Address is { } proxy)
+            {
+                throw new HttpRequestException(
+                    HttpRequestError.ProxyTunnelError, $"{proxy}", null, HttpStatusCode.ProxyAuthenticationRequired);
             }
 
             cancellationToken.ThrowIfCancellationRequested();

@@ -61,6 +61,14 @@ public sealed class ReleaseFolderTests : IDisposable
     }
 
     [Fact]
+    public Task Proxy_IsNamed_WithoutItsPassword()
+    {
+        _swarm.Web.Proxy.Address = new Uri("http://ana:sesame@proxy.test:3128");
+        return RefusesAsync(
+            "SHA256SUMS through the proxy proxy.test:3128: the proxy answers with status 407", _swarm.CreateAsync());
+    }
+
+    [Fact]
     public async Task WrongServer_IsRefused()
     {
         Files["SHA256SUMS"] = [.. "<html>Please log in</html>"u8];
