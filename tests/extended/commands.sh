@@ -122,9 +122,12 @@ job_upgrade() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.JobUpgrad
 upgrade() { OLD=$1/Node/release/swarmd NEW=$PWD/$bin/Node/release/swarmd tests/upgrade.sh; }
 # tests/README.md says why these tests are excluded. This tree has a version of each.
 earlier_tests() {
-  tests/earlier-tests.sh "$last_release" "$bin"/EndToEnd.Tests/release/EndToEnd.Tests -failSkips -trait- Tier=Extended \
+  local run=(tests/earlier-tests.sh "$last_release" "$bin"/EndToEnd.Tests/release/EndToEnd.Tests -failSkips)
+  "${run[@]}" -trait- Tier=Extended -class- '*.FootprintTests' \
     -method- '*.BareHostTests.Node_SaysWhatItLacks*' -class- '*.ApplicationCampaignTests' \
-    -method- '*.ConsoleTests.EachPage_*' -method- '*.ConsoleTests.EachAct_*'
+    -method- '*.ConsoleTests.EachPage_*' -method- '*.ConsoleTests.EachAct_*' || return
+  # It looks for loaded assemblies, which the package's native program lacks.
+  PROGRAMS='' TEST_SWARMD='' "${run[@]}" -class '*.FootprintTests'
 }
 earlier_guides() {
   tests/earlier-tests.sh "$last_release" tests/run-extended --no-build guides releases backup lost-quorum
