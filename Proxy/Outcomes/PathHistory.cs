@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using Kind = SwarmOrleans.Contracts.RequestGroup.Types.Kind;
 using Outcome = SwarmOrleans.Contracts.RequestGroup.Types.Outcome;
 
 namespace SwarmOrleans.Proxy;
@@ -64,6 +65,7 @@ internal sealed class PathHistory(ulong pathOnAnyHost)
         group.At = now;
         group.WaitMilliseconds = Math.Max(group.WaitMilliseconds, (long)request.Elapsed.TotalMilliseconds);
         group.Url = group.Url == request.Key.Url ? group.Url : 0;
+        group.Kind = group.Kind == Kind.Other ? request.Key.Kind : group.Kind;
     }
 
     public IEnumerable<RequestGroup> Report(ulong path, TimeSpan now) =>
@@ -72,6 +74,7 @@ internal sealed class PathHistory(ulong pathOnAnyHost)
             Path = path,
             PathOnAnyHost = pathOnAnyHost,
             Url = group.Url,
+            Kind = group.Kind,
             SpecVersion = version.Key,
             Outcome = group.Outcome,
             Count = group.Count,
@@ -121,6 +124,8 @@ internal sealed class PathHistory(ulong pathOnAnyHost)
         public required Outcome Outcome { get; init; }
 
         public ulong Url { get; set; }
+
+        public Kind Kind { get; set; }
 
         public uint Count { get; set; }
 

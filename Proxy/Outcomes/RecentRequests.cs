@@ -84,6 +84,7 @@ internal sealed class RecentRequests(TimeProvider time)
                 Path = alike.Key.Path,
                 PathOnAnyHost = alike.First().Key.PathOnAnyHost,
                 Url = alike.All(request => request.Key.Url == url) ? url : 0,
+                Kind = alike.Max(request => request.Key.Kind),
                 SpecVersion = alike.Key.SpecVersion,
                 Outcome = alike.Key.InFlight,
                 Count = (uint)alike.Count(),

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Kind = SwarmOrleans.Contracts.RequestGroup.Types.Kind;
 
 namespace SwarmOrleans.Proxy;
 
@@ -6,13 +7,21 @@ namespace SwarmOrleans.Proxy;
 /// <param name="Path">Of the method, the route's host and the path. Segments that look like IDs count as equal.</param>
 /// <param name="Url">Of all of it, with the query.</param>
 /// <param name="PathOnAnyHost">Of the method and the path.</param>
-internal readonly record struct RequestKey(ulong Path, ulong Url, ulong PathOnAnyHost)
+/// <param name="Kind">Whether it is for the home page or a static file.</param>
+internal readonly record struct RequestKey(ulong Path, ulong Url, ulong PathOnAnyHost, Kind Kind)
 {
     private const ulong FnvOffset = 14695981039346656037;
     private const ulong FnvPrime = 1099511628211;
     private const int MinHexIdLength = 16;
 
     private static readonly SearchValues<char> HexId = SearchValues.Create("0123456789abcdefABCDEF-");
+
+    private static readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> StaticExtensions = new HashSet<string>(
+        [
+            "avif", "css", "gif", "ico", "jpeg", "jpg", "js", "map", "mjs", "mp3", "mp4", "otf", "pdf", "png", "svg",
+            "ttf", "txt", "wasm", "webm", "webmanifest", "webp", "woff", "woff2",
+        ],
+        StringComparer.OrdinalIgnoreCase).GetAlternateLookup<ReadOnlySpan<char>>();
 
     public static RequestKey Of(Exchange exchange) =>
         Of(exchange.Context.Request.Method, exchange.Route!.Spec.Host, exchange.Target);
@@ -28,8 +37,11 @@ internal readonly record struct RequestKey(ulong Path, ulong Url, ulong PathOnAn
         }
 
         var onHost = Add(Add(hash, " "), host);
-        return new RequestKey(onHost, Add(onHost, target), hash);
+        return new RequestKey(onHost, Add(onHost, target), hash, target == "/" ? Kind.HomePage : KindOf(path));
     }
+
+    private static Kind KindOf(ReadOnlySpan<char> path) =>
+        StaticExtensions.Contains(path[(path.LastIndexOf('.') + 1)..]) ? Kind.StaticFile : Kind.Other;
 
     private static bool IsId(ReadOnlySpan<char> segment) => segment.Length >= MinHexIdLength
         ? !segment.ContainsAnyExcept(HexId)

@@ -59,7 +59,7 @@ internal static class ReleaseTexts
             string.Join(", ", changed.Select(entry => NameOf(entry, release.Stack))),
             CommitTexts.Of(release),
             MessageOf(release),
-            release.Reason,
+            ReleaseRemarks.Of(release),
         ];
     }
 

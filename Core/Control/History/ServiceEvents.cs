@@ -50,7 +50,7 @@ public static class ServiceEvents
                 Outcome.Superseded => "was superseded",
                 _ => "failed",
             };
-            var end = Of(release, time, $"{title} {outcome}", release.Reason);
+            var end = Of(release, time, $"{title} {outcome}", ReleaseRemarks.Of(release));
             end.IsFailure = release.Outcome is Outcome.Failed or Outcome.RolledBack;
             yield return end;
         }

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using Kind = SwarmOrleans.Contracts.RequestGroup.Types.Kind;
 using Outcome = SwarmOrleans.Contracts.RequestGroup.Types.Outcome;
 
 namespace SwarmOrleans.Orchestration.Releases;
@@ -41,7 +42,7 @@ internal sealed class VersionComparison
 
         _usualWaits = _oldPaths.Where(path => UsuallyWaits(path.Value) && !verdict.AnsweredPaths.Contains(path.Key))
             .ToDictionary(path => path.Key, path => path.Value.Groups.Max(group => group.WaitMilliseconds));
-        Judged = New.Where(IsJudged);
+        Judged = WithoutMisleadingPaths(New.Where(IsJudged));
         Latest = Judged.Latest(MinRequests);
         AwaitsFirstAnswer = Judged.Requests == 0
             && all.Groups.Exists(group => newVersions.Contains(group.SpecVersion) && IsJudged(group));
@@ -138,6 +139,24 @@ internal sealed class VersionComparison
         return refused >= MinBaselineRequests && refusesAll && !wasRefusing
             ? $"{refused} of its last {Latest.Requests} requests got a 4xx status, on paths that used to work"
             : "";
+    }
+
+    // An application that fails every page still serves its static files, and often its health URL.
+    private static RequestTally WithoutMisleadingPaths(RequestTally requests)
+    {
+        var pages = requests.Where(group => group.Kind != Kind.StaticFile);
+        var working = requests.ByPath().Where(path => !RequestTally.IsError(path.Value.Groups[0]))
+            .Select(path => path.Key)
+            .ToHashSet();
+        var workingPages = pages.ByPath().Keys.Count(working.Contains);
+        if (workingPages <= 1 && HasBroken(pages.Where(group => group.Kind == Kind.HomePage)))
+        {
+            return requests.Where(group => group.Kind == Kind.HomePage || !working.Contains(group.Path));
+        }
+
+        return Fails(pages.Latest(MinRequests), 0.5)
+            ? requests.Where(group => group.Kind != Kind.StaticFile || !working.Contains(group.Path))
+            : requests;
     }
 
     private static bool Fails(RequestTally tally, double share) =>

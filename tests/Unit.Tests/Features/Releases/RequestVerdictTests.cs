@@ -3,6 +3,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Orchestration.Objects;
+using SwarmOrleans.Orchestration.Releases;
 using SwarmOrleans.Store;
 using static SwarmOrleans.Tests.Unit.Releases.ReleaseWorld;
 using FailureAction = SwarmOrleans.Contracts.UpdateConfig.Types.FailureAction;
@@ -178,6 +179,46 @@ public sealed class RequestVerdictTests
 
         Assert.Equal(Outcome.Succeeded, release.Outcome);
         Assert.Contains("requests have failed", release.Services[0].Warning);
+        Assert.Equal($"warning: shop_web: {release.Services[0].Warning}", ReleaseRemarks.Of(release));
+    }
+
+    [Theory]
+    [InlineData("/", "/uploads/up.txt")]
+    [InlineData("/cart /about", "/site.CSS?v=# /logo.png /app.js")]
+    [InlineData("/", "/health /favicon.ico")]
+    public async Task FilesAndAHealthUrl_DoNotSaveADeadSite(string failing, string working)
+    {
+        _visitors.Targets = $"{failing} {working}".Split(' ');
+        _visitors.Answer = visit => visit.IsNew && IsAmong(failing, visit) ? 500 : 200;
+        Assert.Equal(Outcome.RolledBack, (await UpdateAsync()).Outcome);
+    }
+
+    [Fact]
+    public async Task FileThatIsFetchedLate_DoesNotEndTheWaitForATaskWithAVolume()
+    {
+        _visitors.Targets = ["/", "/up.txt"];
+        _visitors.Answer = visit => visit is { IsNew: true, Target: "/" } ? 500 : 200;
+        await _world.DeployAsync(Web("good:1", AddVolume));
+        _visitors.Targets = ["/"];
+        var started = await _world.StartAsync(Web("good:2", AddVolume));
+        await _world.PassAsync(120);
+        _visitors.Targets = ["/up.txt"];
+        Assert.Equal(Outcome.Failed, (await _world.EndAsync(started)).Outcome);
+    }
+
+    [Theory]
+    [InlineData("/logo.png", "/ /site.css")]
+    [InlineData("/export", "/ /site.css")]
+    [InlineData("/", "/cart /about")]
+    public async Task OneBadPathBesideWorkingPages_IsOnlyAWarning(string failing, string working)
+    {
+        _visitors.Targets = $"{failing} {working}".Split(' ');
+        _visitors.Answer = visit => visit.IsNew && IsAmong(failing, visit) ? 500 : 200;
+
+        var release = await UpdateAsync();
+
+        Assert.Equal(Outcome.Succeeded, release.Outcome);
+        Assert.NotEmpty(release.Services[0].Warning);
     }
 
     [Fact]
@@ -452,6 +493,8 @@ public sealed class RequestVerdictTests
         Assert.Null((await _world.StartAsync(Routed("good:1"))).Release);
         Assert.Empty(ReleaseProblems.Of(_world.View, Stack, _world.Time.GetUtcNow()).Symptoms);
     }
+
+    private static bool IsAmong(string targets, Visit visit) => targets.Split(' ').Contains(visit.Target);
 
     private static long SecondsOf(Release release) => (release.EndedAt - release.StartedAt).Seconds;
 
