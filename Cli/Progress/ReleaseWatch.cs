@@ -54,7 +54,7 @@ internal sealed class ReleaseWatch(Release release, Func<CancellationToken, Task
             // The release has failed because of another service.
             ReleaseOutcome.Superseded => status.With(Outcome.Done, "another change has overtaken it"),
             _ when awaitsEnd && !HasEnded && requests?.State == RequestVerdict.Types.State.Failing =>
-                status.With(Outcome.None, $"{requests.Reason}; waiting for them to recover"),
+                status.With(Outcome.None, $"{requests.Reason}; {DescribeWait(status.Progress.Service)}"),
             _ when !HasEnded => null,
             _ when status.Outcome == Outcome.Done => status,
             _ when entry.Reason.Length > 0 => status.With(Outcome.Done, entry.Reason),
@@ -95,5 +95,14 @@ internal sealed class ReleaseWatch(Release release, Func<CancellationToken, Task
 
             await pause.WaitAsync(cancellationToken);
         }
+    }
+
+    // This wait lasts minutes, and ends without a rollback.
+    private string DescribeWait(Service service)
+    {
+        const string Wait = "waiting for them to recover";
+        var hasData = service.Spec.Task.Container?.Mounts.Any(UpdateOrders.IsWritableVolume) == true;
+        var rollback = $"swarmctl stack rollback {Current.Stack}";
+        return hasData ? $"{Wait}. It may be upgrading its data, so only \"{rollback}\" interrupts it" : Wait;
     }
 }

@@ -4,7 +4,7 @@ using Order = SwarmOrleans.Contracts.UpdateConfig.Types.UpdateOrder;
 namespace SwarmOrleans.Orchestration.Objects;
 
 /// <summary>The update order of a routed Compose service whose files set none (REL-7). Pure.</summary>
-internal static class UpdateOrders
+public static class UpdateOrders
 {
     /// <summary>Sets the order of a spec that is not frozen, if that is left to the managers.</summary>
     public static void Choose(ServiceSpec? spec)

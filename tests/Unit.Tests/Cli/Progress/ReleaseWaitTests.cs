@@ -97,6 +97,24 @@ public sealed class ReleaseWaitTests : IDisposable
         Assert.False(wait.IsCompleted);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void WaitForFailingRequests_NamesTheRollback_IfNoneWillFollow(bool hasVolume)
+    {
+        var mount = new Mount { Type = Mount.Types.Type.Volume, Source = "html", Readonly = !hasVolume };
+        _service.Spec.Task.Container = new ContainerSpec { Mounts = { mount } };
+        _service.Spec.Routes.Add(new ServiceRoute { Host = "shop.test", TargetPort = 80 });
+        _service.SpecVersion = new() { Index = 1 };
+        _service.RequestVerdict = new RequestVerdict { State = RequestVerdict.Types.State.Failing, Reason = "errors" };
+
+        Assert.False(Wait(WaitGoal.Converged).IsCompleted);
+        Advance(10);
+
+        Assert.Contains("errors; waiting for them to recover", _shown.ToString());
+        Assert.Equal(hasVolume, _shown.ToString().Contains("swarmctl stack rollback shop", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task DetachedWait_EndsWhileTheReleaseRuns()
     {
