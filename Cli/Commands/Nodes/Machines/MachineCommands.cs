@@ -158,7 +158,8 @@ internal static class MachineCommands
             }
             catch (Exception) when (cancellationToken.IsCancellationRequested)
             {
-                throw new CommandException("interrupted; what has begun goes on. Repeat this to resume");
+                var outcome = run.IsDryRun ? "nothing has changed" : "what has begun goes on. Repeat this to resume";
+                throw new CommandException($"interrupted; {outcome}");
             }
             catch (RpcException e)
             {

@@ -62,9 +62,10 @@ internal sealed class MachineReplacement(
         outage ??= await WaitForServicesAsync(_ => false);
         inventory.Save([], await swarm.NodesAsync());
         var status = await FinalCheck.RunAsync(run, swarm, [machine]);
+        var fault = outage ?? (status == 0 ? null : "the check above has found problems");
         var result = $"{machine.Name} has replaced node {Lookup.NameOf(dead)}";
-        await run.Output.WriteLineAsync($"{result}{(outage is null ? "" : $", but {outage}")}. Next: swarmctl status");
-        return outage is null ? status : 1;
+        await run.Output.WriteLineAsync($"{result}{(fault is null ? "" : $", but {fault}")}. Next: swarmctl status");
+        return fault is null ? 0 : 1;
     }
 
     // The new machine may have the same host name, and have joined already.

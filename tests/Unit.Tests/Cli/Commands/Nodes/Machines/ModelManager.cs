@@ -54,7 +54,9 @@ internal sealed class ModelManager(ModelSwarm swarm) : SwarmOrleans.Contracts.Co
     public Task<Diagnosis> Diagnose(DiagnoseRequest request, ServerCallContext context)
     {
         var nodes = swarm.Machines.Where(m => m.Serves).Select(m => new NodeExamination { NodeId = m.Name });
-        return Task.FromResult(new Diagnosis { Nodes = { nodes }, Problems = { swarm.Problems() } });
+        var diagnosis = new Diagnosis { Nodes = { nodes }, Problems = { swarm.Problems() } };
+        diagnosis.Findings.AddRange(swarm.Findings);
+        return Task.FromResult(diagnosis);
     }
 
     public Task<GetUnlockKeyResponse> GetUnlockKey(GetUnlockKeyRequest request, ServerCallContext context)

@@ -55,6 +55,8 @@ internal sealed class ModelSwarm : IDisposable
 
     public Func<Problem[]> Problems { get; set; } = () => [];
 
+    public List<Finding> Findings { get; } = [];
+
     public static string BuildIn(string package) => new Fields(package.Split('\n'), ':')["Version"];
 
     /// <summary>An archive whose control member is plain text.</summary>

@@ -99,6 +99,18 @@ public sealed class LeavingMachineTests
     }
 
     [Fact]
+    public async Task Replacement_WhoseLastCheckFindsAProblem_SaysWhyItFails()
+    {
+        using var swarm = await CreateAsync();
+        swarm.Machines[1].IsUp = false;
+        swarm.Machines[1].HasSsh = false;
+        swarm.Findings.Add(new Finding { Hostname = "route shop.test", Text = "it resolves to a removed node" });
+
+        Assert.Equal(1, await swarm.ReplaceAsync("m2", "m4"));
+        Assert.Contains("node m2, but the check above has found problems", swarm.Output.ToString());
+    }
+
+    [Fact]
     public async Task PurgedAndRemovedMachine_IsToldHowToJoinAgain()
     {
         using var swarm = await CreateAsync();
