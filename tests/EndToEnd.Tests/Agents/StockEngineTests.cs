@@ -25,6 +25,7 @@ public sealed class StockEngineTests : LabTest
         await JoinsAsAWorkerOnlyAsync();
         await RunsATaskWithFilesAsync();
         await SurvivesTheManagersRestartAsync();
+        await LeavesTheOverlayNetworkAsync();
         await IsWaitedForByARootRotationAsync();
 
         await Swarm.CtlAsync("service", "rm", "web");
@@ -65,6 +66,13 @@ public sealed class StockEngineTests : LabTest
         await Swarm.LeaderAsync();
         await Manager.ShellAsync("swarmctl service update web --replicas 2");
         Assert.Contains(await Swarm.UntilRunningAsync("web", 2), task => task.Id == before.Id);
+    }
+
+    // An engine that restarts can leak the network's VXLAN interface, and then rejects every task on it.
+    private async Task LeavesTheOverlayNetworkAsync()
+    {
+        await Manager.ShellAsync("swarmctl service update web --network-rm shop --detach=false");
+        await Swarm.UntilRunningAsync("web", 2);
     }
 
     private async Task IsWaitedForByARootRotationAsync()
