@@ -1,4 +1,5 @@
 using SwarmOrleans.Tests.Specifications.Exploring;
+using SwarmOrleans.Tests.Specifications.Reconciling;
 
 namespace SwarmOrleans.Tests.Specifications.Sessions;
 
@@ -22,7 +23,7 @@ public sealed class SessionTests(ITestOutputHelper output)
             s => s.State.Key,
             s => SessionSpecification.Steps(s.State).Select(step => (step.ToString(), Next(s.State, s.Path, step))),
             _ => null,
-            maxDepth: 100);
+            maxDepth: Depth.IsFull ? 100 : 8);
         output.WriteLine($"real code: {real}");
     }
 
