@@ -8,7 +8,7 @@ public sealed partial class Disk
 {
     private const string MountPoint = "/var/lib";
     private const string Ballast = "/var/lib/ballast";
-    private const long BlockSize = 4096;
+    private const int NoSpace = 28;
     private const int CloseOnExec = 0x80000;
 
     // EXT4_IOC_SHUTDOWN, and its flag that discards the journal's unwritten transactions.
@@ -37,19 +37,14 @@ public sealed partial class Disk
     {
         _ = FindDevice();
         var directory = Directory.CreateDirectory(_host.PathOf(Ballast)).FullName;
-        var length = _length;
-        while (length >= BlockSize)
+        var path = Path.Combine(directory, Path.GetRandomFileName());
+        using var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write);
+
+        // ext4 keeps what a failed call has allocated. A deleted file's blocks could become free after this returns.
+        var isFull = Allocate(file, 0, 0, _length) != 0 && Marshal.GetLastPInvokeError() == NoSpace;
+        if (!isFull)
         {
-            var file = Path.Combine(directory, Path.GetRandomFileName());
-            try
-            {
-                File.OpenHandle(file, FileMode.CreateNew, FileAccess.Write, preallocationSize: length).Dispose();
-            }
-            catch (IOException)
-            {
-                File.Delete(file);
-                length /= 2;
-            }
+            throw new LabException($"cannot fill the disk of {_host}: {Marshal.GetLastPInvokeErrorMessage()}");
         }
     }
 
@@ -123,6 +118,9 @@ public sealed partial class Disk
 
     [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
     private static partial int Ioctl(SafeFileHandle file, nuint request, ref uint argument);
+
+    [LibraryImport("libc", EntryPoint = "fallocate", SetLastError = true)]
+    private static partial int Allocate(SafeFileHandle file, int mode, long offset, long length);
 
     private void Control(nuint request, uint argument)
     {
