@@ -46,7 +46,7 @@ aspire() {
 }
 
 web() { on "$user" curl -sS --noproxy '*' -m 20 --cacert "$lab/root.pem" --resolve "$site:443:$(address "$1")" "https://$site/" "${@:2}"; }
-finish() { rm -rf "$NUGET_PACKAGES"/swarmorleans.{contracts,hosting,messages}/"$version"*; [ "$1" = 0 ] || tail -n 40 "$lab/aspire.log"; leave_lab "$1"; }
+finish() { rm -rf "$NUGET_PACKAGES"/swarmorleans.{contracts,hosting,messages}/"$version"*; [ "$1" = 0 ] || tail -n 40 "$lab/aspire.log" || true; leave_lab "$1"; }
 
 tasks() { swarm compose -p guestbook-prod ps -q "$@" | sort; }
 password() { swarm exec guestbook-prod_postgres -- sh -c "echo \$POSTGRES_PASSWORD"; }
