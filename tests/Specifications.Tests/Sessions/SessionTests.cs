@@ -1,5 +1,4 @@
 using SwarmOrleans.Tests.Specifications.Exploring;
-using SwarmOrleans.Tests.Specifications.Reconciling;
 
 namespace SwarmOrleans.Tests.Specifications.Sessions;
 
@@ -23,7 +22,7 @@ public sealed class SessionTests(ITestOutputHelper output)
             s => s.State.Key,
             s => SessionSpecification.Steps(s.State).Select(step => (step.ToString(), Next(s.State, s.Path, step))),
             _ => null,
-            maxDepth: Depth.IsFull ? 100 : 8);
+            maxDepth: 100);
         output.WriteLine($"real code: {real}");
     }
 
