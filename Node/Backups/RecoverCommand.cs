@@ -1,5 +1,6 @@
 using System.CommandLine;
 using SwarmOrleans.Compose.Grammars;
+using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Daemon.Installation;
 using SwarmOrleans.Daemon.Joining;
 using SwarmOrleans.Restic;
@@ -20,7 +21,9 @@ internal static class RecoverCommand
             try
             {
                 var startsService = result.GetResult(stateDirectory) is not { Implicit: false };
-                await RunAsync(flags.Read(result, time.GetUtcNow()), startsService, output, time, cancellationToken);
+                var options = flags.Read(result, time.GetUtcNow());
+                await CheckTimeAsync(options, time.GetUtcNow());
+                await RunAsync(options, startsService, output, time, cancellationToken);
                 return 0;
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -35,6 +38,21 @@ internal static class RecoverCommand
             }
         });
         return command;
+    }
+
+    private static async Task CheckTimeAsync(RecoverOptions options, DateTimeOffset now)
+    {
+        if (RestoreWish.FutureOf(options.Before, now) is not { } future)
+        {
+            return;
+        }
+
+        if (!Console.IsInputRedirected)
+        {
+            throw new FormatException($"{future}; check its time zone");
+        }
+
+        await Console.Error.WriteLineAsync($"Warning: {future}, so the newest data is restored");
     }
 
     private static async Task RunAsync(

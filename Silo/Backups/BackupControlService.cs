@@ -115,7 +115,7 @@ internal sealed class BackupControlService(
             response.Ranges.AddRange(streams.SelectMany(row => WalStatus.RangesOf(view, row, time.GetUtcNow())));
         }
 
-        response.Snapshots.AddRange(snapshots);
+        response.Snapshots.AddRange(ContentHistory.Marked(view, LocalMounts.Normalize(name), snapshots));
         return response;
     }
 

@@ -251,7 +251,7 @@ internal sealed class BackupRunner(
                 series.RemoveAll(snapshot => forgotten.Contains(snapshot.Id));
             }
 
-            KnownSnapshots.Record(result, series);
+            KnownSnapshots.Record(store.Current, result, series);
             return new BackupOutcome(result);
         }
         catch (ResticException e)

@@ -21,6 +21,8 @@ internal static class OffsiteBackupServices
         services.AddSingleton<IBackupRunner, BackupRunner>();
         services.AddSingleton<DumpPlanner>();
         services.AddSingleton<MachineProbes>();
+        services.AddSingleton<CatalogReader>();
+        services.AddSingleton<SilentNodes>();
         services.AddSingleton<RestorePlanner>();
         services.AddSingleton<RestoreJobs>();
         services.AddSingleton<UpgradeWrites>();

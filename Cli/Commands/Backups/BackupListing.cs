@@ -168,6 +168,7 @@ internal static class BackupListing
     {
         { IsDamaged: true } => "damaged",
         { IsForeign: true } => "by another swarm",
+        { IsReplaced: true } => "replaced by a restore",
         { NestedVolumes.Count: > 0, KeptUntil: { } until } => $"incomplete, kept until {Text.Time(until)}",
         { NestedVolumes.Count: > 0 } => "incomplete",
         { HasShrunk: true, KeptUntil: { } until } => $"shrunk, kept until {Text.Time(until)}",

@@ -153,6 +153,9 @@ public static class NodeCapabilities
         IsUsedByService = spec => spec.Annotations?.Labels.ContainsKey(SettingLabelPrefix + "standby") == true,
     };
 
+    /// <summary>Managers limit a restore or an undo to the named services and volumes.</summary>
+    public static NodeCapability PartialRestores { get; } = new("partial-restores", "restores of a part of a project");
+
     /// <summary>Managers store which stacks are in maintenance, and proxies answer for those.</summary>
     public static NodeCapability StackMaintenance { get; } = new("stack-maintenance", "the maintenance of projects");
 
@@ -316,6 +319,7 @@ public static class NodeCapabilities
         Notifications,
         OffsiteBackups,
         Restores,
+        PartialRestores,
         DatabaseUpgrades,
         BackupChecks,
         BackupPresets,

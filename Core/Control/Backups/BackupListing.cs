@@ -45,7 +45,7 @@ public static class BackupListing
                 NextDue = isScheduled ? BackupTimes.DueAt(unit, status, target!.Settings, now)?.ToTimestamp() : null,
                 Exclusion = unit.Exclusion,
                 NestedPaths = { unit.NestedPaths },
-                RecoveryPoint = hasData ? WalStatus.RecoveryPointOf(view, unit, now) : null,
+                RecoveryPoint = hasData ? LossForecasts.RecoveryPointOf(view, unit, now) : null,
                 StreamState = isBase ? WalStatus.WordOf(view, BaseBackups.StreamOf(view, unit), now) : "",
             });
         }

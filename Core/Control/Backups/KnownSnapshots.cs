@@ -8,25 +8,18 @@ public static class KnownSnapshots
 {
     private const int MaxPredecessors = 8;
 
-    /// <summary>Notes in a result the snapshots of its copy, oldest first, that its retention has kept.</summary>
-    public static void Record(BackupResult result, IEnumerable<BackupSnapshot> kept)
+    /// <summary>
+    /// Notes in a result the snapshots of its copy, oldest first, that its retention has kept: the last ones, and
+    /// those from the last runs of other volumes, which a project's restore would take.
+    /// </summary>
+    public static void Record(StoreView view, BackupResult result, IEnumerable<BackupSnapshot> kept)
     {
-        var earlier = kept
-            .TakeWhile(snapshot => snapshot.Id != result.Snapshot.Id)
-            .Where(snapshot => !snapshot.IsFallback)
-            .TakeLast(MaxPredecessors);
+        var all = kept.TakeWhile(snapshot => snapshot.Id != result.Snapshot.Id).Where(s => !s.IsFallback).ToList();
+        var runs = view.All<BackupRecord>().Select(record => record.LastGood?.Snapshot?.Run).ToHashSet();
+        var common = all.SkipLast(MaxPredecessors).Where(s => s.Run.Length > 0 && runs.Contains(s.Run));
+        var earlier = common.TakeLast(MaxPredecessors).Concat(all.TakeLast(MaxPredecessors));
         result.Predecessors.AddRange(
             earlier.Select(s => new BackupSnapshot { Id = s.Id, Time = s.Time, Run = s.Run, Mode = s.Mode }));
-    }
-
-    /// <summary>Its snapshots, and the newest point of its continuous backups that outlives a node.</summary>
-    internal static List<BackupSnapshot> Without(
-        StoreView view, string nodeId, string volume, IReadOnlyList<string> owners)
-    {
-        var points = ReplayRules.StreamsOf(view, volume)
-            .Where(row => owners.Contains(row.Owner))
-            .Select(row => WalStatus.NewestWithout(view, row, nodeId));
-        return [.. Of(view, volume, owners).Concat(points.OfType<BackupSnapshot>()).OrderBy(point => point.Time)];
     }
 
     /// <summary>Oldest first, with the damaged ones marked.</summary>

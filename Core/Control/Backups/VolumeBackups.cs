@@ -18,11 +18,12 @@ public sealed class VolumeBackups : IVolumeBackups
     {
         var unit = UnitOf(view, claim);
         var isUsable = view.Count<BackupTarget>() > 0 && view.Find<BackupRecord>(unit.Id) is { VerifyError: "" };
-        return isUsable ? KnownSnapshots.Of(view, unit.Volume, [unit.Owner]).FindLast(s => !s.IsDamaged) : null;
+        var source = isUsable ? LossForecasts.Of(view, unit, unit.NodeId) : null;
+        return source?.Newer ?? source?.Snapshot;
     }
 
     /// <inheritdoc />
-    public Remedy RemedyForLostNode(StoreView view, string nodeId) => LostNodeRemedy.Of(view, nodeId);
+    public IReadOnlyList<Remedy> RemediesForLostNode(StoreView view, string nodeId) => LostNodeRemedy.Of(view, nodeId);
 
     /// <inheritdoc />
     public List<string> EffectsOfRestore(

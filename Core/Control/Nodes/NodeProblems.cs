@@ -67,8 +67,8 @@ public static class NodeProblems
         var cause = node.Status.Message.Length > 0 ? $"it is down: {node.Status.Message}" : "it is down";
 
         // The problems of its services then offer the rejoined machine's copy first, and the restore after it.
-        var restore = LostNodeRemedy.Of(view, node.Id).If(!VolumeRemedies.HasRejoined(view, node.Id));
-        Remedy[] remedies = [MachineRemedies.Start(view, node), restore, NodeRemedies.Remove(view, node)];
+        var restores = VolumeRemedies.HasRejoined(view, node.Id) ? [] : LostNodeRemedy.Of(view, node.Id);
+        Remedy[] remedies = [MachineRemedies.Start(view, node), .. restores, NodeRemedies.Remove(view, node)];
         var severity = isExpected ? Severity.Advice : Severity.Warning;
         return new Symptom(ProblemKinds.NodeDown, severity, ProblemObjects.Of(node), cause, remedies)
         {

@@ -31,6 +31,10 @@ public static class RestoreFacts
     /// <summary>The ID of the first row of its group.</summary>
     public static string GroupId(this VolumeRestore row) => row.Progress?.GroupId ?? row.Id;
 
+    /// <summary>Its claims that still exist.</summary>
+    public static List<VolumeClaim> ClaimsIn(this VolumeRestore row, StoreView view) =>
+        [.. row.ClaimIds.Select(view.Find<VolumeClaim>).OfType<VolumeClaim>()];
+
     /// <summary>Whether its group has steps left.</summary>
     public static bool IsInProgress(this VolumeRestore row) => row.Progress is { Step: not Step.Ended };
 

@@ -8,11 +8,11 @@ namespace SwarmOrleans.Control.Volumes;
 /// <summary>What the operations and remedies of local volumes need of their backups. Pure.</summary>
 public interface IVolumeBackups
 {
-    /// <summary>The newest usable backup of a claimed copy; null if it has none.</summary>
+    /// <summary>The source that loses the least of a claimed copy; null if it has none.</summary>
     BackupSnapshot? LastOf(StoreView view, VolumeClaim claim);
 
-    /// <summary>Restores all data of a dead node on others.</summary>
-    Remedy RemedyForLostNode(StoreView view, string nodeId);
+    /// <summary>The possible restores of all data of a dead node on others, the one that loses least first.</summary>
+    IReadOnlyList<Remedy> RemediesForLostNode(StoreView view, string nodeId);
 
     /// <summary>The further effects of restoring claimed copies on a node.</summary>
     List<string> EffectsOfRestore(

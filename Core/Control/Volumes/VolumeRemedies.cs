@@ -71,9 +71,9 @@ internal sealed class VolumeRemedies(StoreView view, IVolumeBackups backups, IRe
             yield break;
         }
 
-        var lostNode = backups.RemedyForLostNode(view, _nodeId)
-            .If(claims.Any(claim => LastBackupOf(claim) is not null));
-        var restores = lostNode.IsPossible ? [lostNode] : Restore(target);
+        var hasBackup = claims.Any(claim => LastBackupOf(claim) is not null);
+        var ofLostNode = hasBackup ? backups.RemediesForLostNode(view, _nodeId) : [];
+        var restores = ofLostNode.Count > 0 ? ofLostNode : Restore(target);
 
         // A machine that has joined again probably has the very copy.
         var hasRejoined = OtherCopyNodes().Any(HasSameName);

@@ -52,7 +52,7 @@ public sealed record ProjectBackup(Timestamp? Time, string Note)
     private static Timestamp? TimeOf(StoreView view, BackupUnit unit, DateTimeOffset now)
     {
         var last = view.Find<BackupRecord>(unit.Id)?.LastGood?.Snapshot?.Time;
-        if (last is null || WalStatus.RecoveryPointOf(view, unit, now).Time is not { } usable)
+        if (last is null || LossForecasts.RecoveryPointOf(view, unit, now).Time is not { } usable)
         {
             return null;
         }

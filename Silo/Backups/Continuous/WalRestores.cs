@@ -16,48 +16,22 @@ internal sealed class WalRestores(
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Adds to a row's candidates the points in time that a request means.</summary>
-    public async Task<RestoreCandidates> AddPointsAsync(
-        RestoreCandidates scheduled, StartRestoreRequest request, CancellationToken cancellationToken)
+    /// <summary>The continuous backups under a name; null if it has none, or the wish needs none.</summary>
+    public async Task<WalContents?> ReadForAsync(
+        VolumeRestore row, BackupCatalog catalog, RestoreWish wish, CancellationToken cancellationToken)
     {
-        var (row, choice, snapshots) = scheduled;
-        var streams = ReplayRules.StreamsOf(store.Current, choice.Volume);
-        var ids = request.Snapshots.Where(id => !SnapshotChoice.Latest.Equals(id, StringComparison.OrdinalIgnoreCase))
-            .Distinct()
-            .ToList();
-        var isNamed = ids.Exists(id => snapshots.Any(s => s.Id.StartsWith(id, StringComparison.OrdinalIgnoreCase)));
-        var wantsNewest = request.Before is null && (request.Newest || request.LostNodeId.Length > 0);
-        var isPlain = !wantsNewest && request.Before is null && ids.Count == 0 && snapshots.Count > 0;
-        if (streams.Count == 0 || isNamed || isPlain)
+        var view = store.Current;
+        var streams = ReplayRules.StreamsOf(view, catalog.Volume);
+        if (streams.Count == 0 || !wish.NeedsWal(view, row, catalog.Scheduled))
         {
-            return scheduled;
+            return null;
         }
 
         // The old server may return at any time, and must not add to what has been shown as the end (BAK-94).
-        var seals = !request.DryRun && row.Progress?.IsSourceLost == true
-            && (wantsNewest || ids.Exists(WalPoints.IsEnd));
-        var before = request.Before?.ToDateTimeOffset() > time.GetUtcNow()
-            ? time.GetUtcNow().ToTimestamp()
-            : request.Before;
-        var spools = await ReadSpoolsAsync(streams, seals ? [.. row.ClaimIds] : [], before, cancellationToken);
-        var uploads = await ReadAsync(choice.Volume, cancellationToken);
-        var all = new WalPoints(store.Current, ReplayRules.StreamsOf(store.Current, choice.Volume), uploads, spools)
-        {
-            Scheduled = snapshots,
-            LostNodeId = row.IsRecovery || row.Progress?.IsSourceLost == true ? row.SourceNodeId : request.LostNodeId,
-            AcceptsGaps = row.IsRecovery || choice.SkipsUnreadable,
-        };
-        var points = ids.SelectMany(all.Named).DistinctBy(point => point.Id).ToList();
-        if (points.Count == 0 && before is not null)
-        {
-            points.AddRange(all.Before(before));
-        }
-        else if (points.Count == 0 && (wantsNewest || snapshots.Count == 0))
-        {
-            points.AddRange(wantsNewest ? all.Newest() : uploads.Bases.Select(WalPoints.Alone));
-        }
-
-        return scheduled with { Snapshots = [.. snapshots.Concat(points).OrderBy(snapshot => snapshot.Time)] };
+        var seals = !wish.Request.DryRun && row.Progress?.IsSourceLost == true
+            && (wish.WantsLastCommit(view, row) || wish.Ids.Any(WalPoints.IsEnd));
+        var spools = await ReadSpoolsAsync(streams, seals ? [.. row.ClaimIds] : [], wish.Before, cancellationToken);
+        return new WalContents(await ReadAsync(catalog.Volume, cancellationToken), spools);
     }
 
     /// <summary>A stream's base backup with all WAL after it, ready for a node.</summary>

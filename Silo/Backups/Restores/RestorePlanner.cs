@@ -9,36 +9,37 @@ using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
 
 namespace SwarmOrleans.Silo.OffsiteBackups;
 
-/// <summary>Reads the target, and turns requests into restores. Refusals are <see cref="UseCaseException"/>s.</summary>
+/// <summary>Turns requests into restores, by their plans. Refusals are <see cref="UseCaseException"/>s.</summary>
 internal sealed class RestorePlanner(
     ISwarmStore store,
-    TargetRepositories repositories,
+    CatalogReader catalogs,
     VolumeOperations operations,
     RestoreWrites writes,
     DumpPlanner dumps,
     MachineProbes machines,
-    WalRestores wal,
+    SilentNodes silent,
     IIdSource ids,
     TimeProvider time)
 {
-    private const int MaxReads = 4;
-
     /// <summary>The restore of a project, or the restores of a lost node. It is refused only if all are.</summary>
     public async Task<VolumeRestoreList> StartAsync(StartRestoreRequest request, CancellationToken cancellationToken)
     {
         var view = await store.ViewAsync(cancellationToken);
         BackupWrites.TargetIn(view);
+        var wish = RestoreWish.Of(request, time.GetUtcNow());
+        await silent.WaitAsync(ProjectRestores.NodesOf(view, request), cancellationToken);
+        view = store.Current;
         var whole = new ProjectRestores(view, request, ids);
         var parts = whole.Split();
         var result = new VolumeRestoreList();
-        var known = new List<RestoreCandidates>();
+        var unknownIds = request.Snapshots.ToList();
         var accepted = new List<(ProjectRestores Part, List<VolumeRestore> Rows)>();
         foreach (var part in parts)
         {
             await UnlessRefusedAsync(part, () => PlanAsync(part));
         }
 
-        RunChoice.RequireKnown(accepted.Count > 0 ? request.Snapshots : [], known);
+        RequireNone(accepted.Count > 0 ? unknownIds : []);
         await machines.WarnAsync(view, accepted.Select(restore => restore.Rows), cancellationToken);
         foreach (var (part, rows) in accepted)
         {
@@ -57,12 +58,14 @@ internal sealed class RestorePlanner(
             var earlier = accepted.SelectMany(other => other.Rows).ToList();
             part.Plan.Warnings.AddRange(earlier.Count == 0 ? whole.Plan.Warnings : []);
             var rows = part.FindRows(earlier, parts);
-            var candidates = await ReadAllAsync(view, rows, request, part.Plan, cancellationToken);
-            known.AddRange(candidates);
-            RunChoice.RequireKnown(parts.Count == 1 ? request.Snapshots : [], known);
-            RunChoice.Apply(view, candidates, request, part.Plan);
+            var wanted = rows.FindAll(row => row.Progress.Source == Source.Snapshot);
+            var volumes = await catalogs.ReadAsync(wanted, wish, cancellationToken);
+            var sources = SourcePlans.Of(store.Current, volumes, wish);
+            unknownIds.RemoveAll(id => !sources.UnknownIds.Contains(id));
+            RequireNone(parts.Count == 1 ? unknownIds : []);
+            RestoreRows.SetSources(view, sources, part.Plan);
             rows.RemoveAll(row => row is { Progress.Source: Source.Snapshot, Snapshot: null });
-            if (candidates.Count > 0 && !rows.Exists(row => row.Snapshot is not null))
+            if (wanted.Count > 0 && !rows.Exists(row => row.Snapshot is not null))
             {
                 throw UseCaseException.Precondition(
                     $"there is nothing to restore: {string.Join("; ", part.Plan.Warnings)}");
@@ -100,6 +103,10 @@ internal sealed class RestorePlanner(
     {
         var view = await store.ViewAsync(cancellationToken);
         BackupWrites.TargetIn(view);
+        var wish = RestoreWish.Of(request, time.GetUtcNow());
+        var homes = view.LocalVolumes.ClaimsOf(request.Volume).Select(claim => claim.NodeId);
+        await silent.WaitAsync(request.NodeId.Length > 0 ? homes : [], cancellationToken);
+        view = store.Current;
         var row = LocalMounts.IsBind(request.Volume)
             ? RestoreRows.OfBind(view, request, ids)
             : await RowOfVolumeAsync(view, request, cancellationToken);
@@ -108,30 +115,9 @@ internal sealed class RestorePlanner(
             RestoreRows.SetOrigin(view, row, request.BackupOf);
         }
 
-        var wanted = VolumeRestores.ChoiceOf(view, row) with
-        {
-            SkipsUnreadable = request.SkipsUnreadable,
-            Hint = "--from-backup ID",
-        };
+        var volumes = await catalogs.ReadAsync([row], wish, cancellationToken);
         var plan = new RestorePlan { DiscardsFormer = request.DiscardsFormer };
-        var named = new StartRestoreRequest { Snapshots = { request.Snapshot }, Before = request.Before };
-        var own = await ReadAsync(row, wanted, named, cancellationToken);
-        var (_, choice, snapshots) = await FollowMoveAsync(view, own, named, plan, cancellationToken);
-        var isLatest = SnapshotChoice.Latest.Equals(request.Snapshot, StringComparison.OrdinalIgnoreCase);
-        if (request.Before is not null)
-        {
-            snapshots = choice.Before(snapshots, request.Before, isLatest);
-        }
-
-        var snapshot = choice.From(snapshots, request.Snapshot);
-        ReplayRules.RequireReachable(row, snapshot, ReplayRules.CommandOf(view, request));
-        if (isLatest)
-        {
-            plan.Warnings.AddRange(choice.DoubtsAbout(snapshots, snapshot));
-        }
-
-        var rows = await CompleteAsync(row, snapshot, plan, cancellationToken);
-        ReplayRules.NoteUnused(view, row, named, plan);
+        var rows = await CompleteAsync(SourcePlans.Of(store.Current, volumes, wish), plan, cancellationToken);
         await machines.WarnAsync(view, [rows], cancellationToken);
         return (await writes.BeginAsync(rows, cancellationToken))[0];
     }
@@ -139,14 +125,13 @@ internal sealed class RestorePlanner(
     /// <summary>The write that begins a restore for which a recovery has chosen the node.</summary>
     public async Task<StoreTransaction> BeginRecoveryAsync(VolumeRestore waiting, CancellationToken cancellationToken)
     {
-        var wanted = VolumeRestores.ChoiceOf(store.Current, waiting);
-        var newest = new StartRestoreRequest { Newest = true };
-        newest.Before = store.Current.Find<Recovery>(Recovery.RowId)?.Before;
-        var (_, choice, snapshots) = await ReadAsync(waiting, wanted, newest, cancellationToken);
+        var wish = RestoreWish.OfRecovery(store.Current, time.GetUtcNow());
+        var volumes = await catalogs.ReadAsync([waiting], wish, cancellationToken);
         var view = store.Current;
-        var recovery = view.Find<Recovery>(Recovery.RowId);
-        var eligible = snapshots.Where(s => s.Time.Seconds <= (recovery?.Before?.Seconds ?? long.MaxValue)).ToList();
-        if (eligible.Count == 0 && choice.UnreadableIds.Count == 0)
+        var sources = SourcePlans.Of(view, volumes, wish);
+        sources.RequireAccepted();
+        var source = sources.Sources[0];
+        if (source.Snapshot is null)
         {
             var way = waiting.Bind is { IsReadOnly: true } ? "cancel" : "release";
             var error = $"it has no backup; to start empty, run \"swarmctl volume {way} {waiting.Volume}\"";
@@ -158,20 +143,30 @@ internal sealed class RestorePlanner(
             : new VolumeRestore(waiting) { Stage = Stage.Downloading };
         var plan = new RestorePlan();
         row.HasNoBackup = false;
-        var rows = await CompleteAsync(row, choice.From(eligible, SnapshotChoice.Latest), plan, cancellationToken);
+        sources = sources with { Sources = [source with { Row = row }] };
+        var rows = await CompleteAsync(sources, plan, cancellationToken);
         var transaction = VolumeRestores.Begin(view, rows[1..]).Update(row);
         foreach (var ofEarlierAttempt in RestoreFacts.GroupOf(view, waiting).Where(other => other.Id != row.Id))
         {
             transaction.Remove(ofEarlierAttempt);
         }
 
-        var notes = choice.DoubtsAbout(eligible, row.Snapshot)
-            .Concat(plan.Warnings)
-            .Except(recovery?.Notes ?? [])
-            .ToList();
+        var recovery = view.Find<Recovery>(Recovery.RowId);
+        string[] losses = source.HasLoss ? [$"{row.Volume} {source.Loss}"] : [];
+        var notes = losses.Concat(plan.Warnings).Except(recovery?.Notes ?? []).ToList();
         return recovery is null || notes.Count == 0
             ? transaction
             : transaction.Update(new Recovery(recovery) { Notes = { notes } });
+    }
+
+    private static void RequireNone(List<string> unknownIds)
+    {
+        if (unknownIds.Count > 0)
+        {
+            throw UseCaseException.Invalid(
+                $"--backup: \"{unknownIds[0]}\" must be the ID of a backup of one of the volumes; "
+                + "see \"swarmctl backup ls NAME\"");
+        }
     }
 
     private void RequireStartable(List<VolumeRestore> rows, StartRestoreRequest request)
@@ -189,9 +184,12 @@ internal sealed class RestorePlanner(
     }
 
     private async Task<List<VolumeRestore>> CompleteAsync(
-        VolumeRestore row, BackupSnapshot snapshot, RestorePlan plan, CancellationToken cancellationToken)
+        SourcePlan sources, RestorePlan plan, CancellationToken cancellationToken)
     {
+        sources.RequireAccepted();
         var view = store.Current;
+        var row = sources.Sources[0].Row;
+        var snapshot = sources.Sources[0].Snapshot!;
         List<VolumeRestore> rows = [row];
         if (snapshot.Contents?.FilesBytes > 0 || snapshot.Replay is not null)
         {
@@ -201,11 +199,12 @@ internal sealed class RestorePlanner(
         if (row.Progress is null)
         {
             row.Snapshot = snapshot;
+            plan.Warnings.AddRange(sources.Warnings);
             VolumeRestores.RequireLoader(view, row);
             return rows;
         }
 
-        RestoreRows.SetSnapshot(view, row, snapshot, plan);
+        RestoreRows.SetSources(view, sources, plan);
         await dumps.CompleteAsync(rows, plan, cancellationToken);
         RestoreRows.Group(store.Current, rows, plan, time.GetUtcNow());
         return rows;
@@ -226,67 +225,5 @@ internal sealed class RestorePlanner(
         return RestoreFacts.IsReversibleOn(view, row.TargetNodeId)
             ? RestoreRows.Prepare(view, row, ids.NewId(), operation.ServiceIds)
             : row;
-    }
-
-    private async Task<List<RestoreCandidates>> ReadAllAsync(
-        StoreView view,
-        List<VolumeRestore> rows,
-        StartRestoreRequest request,
-        RestorePlan plan,
-        CancellationToken cancellationToken)
-    {
-        var candidates = new List<RestoreCandidates>();
-        foreach (var chunk in rows.Where(row => row.Progress.Source == Source.Snapshot).Chunk(MaxReads))
-        {
-            var reads = chunk.Select(row => ReadAsync(row, ChoiceOf(row), request, cancellationToken));
-            foreach (var own in await Task.WhenAll(reads))
-            {
-                candidates.Add(await FollowMoveAsync(view, own, request, plan, cancellationToken));
-            }
-        }
-
-        return candidates;
-
-        SnapshotChoice ChoiceOf(VolumeRestore row) => VolumeRestores.ChoiceOf(view, row, request.LostNodeId) with
-        {
-            SkipsUnreadable = request.SkipsUnreadable,
-            Hint = "--before TIME or --backup ID",
-        };
-    }
-
-    private async Task<RestoreCandidates> FollowMoveAsync(
-        StoreView view,
-        RestoreCandidates own,
-        StartRestoreRequest wanted,
-        RestorePlan plan,
-        CancellationToken cancellationToken)
-    {
-        var former = new List<RestoreCandidates>();
-        foreach (var path in MovedDirectories.FormerPathsOf(view, own.Row).Concat(EarlierVolumes.Of(view, own.Row)))
-        {
-            try
-            {
-                former.Add(await ReadAsync(own.Row, own.Choice with { Volume = path }, wanted, cancellationToken));
-            }
-            catch (Exception e) when (BackupOutcome.IsExpected(e) && !cancellationToken.IsCancellationRequested)
-            {
-                var kind = own.Row.Bind is null ? "volume" : "path";
-                plan.Warnings.Add($"the backups of the earlier {kind} {path} cannot be read: {e.Message}");
-            }
-        }
-
-        return own.Row.Bind is null
-            ? EarlierVolumes.Choose(view, own, former, wanted, plan)
-            : MovedDirectories.Choose(view, own, former, wanted, plan);
-    }
-
-    private async Task<RestoreCandidates> ReadAsync(
-        VolumeRestore row, SnapshotChoice choice, StartRestoreRequest request, CancellationToken cancellationToken)
-    {
-        var target = BackupWrites.TargetIn(store.Current);
-        var list = await repositories.ReadAsync(target, BackupNames.RepositoryOf(choice.Volume), cancellationToken);
-        var scheduled = new RestoreCandidates(row, choice with { UnreadableIds = list.UnreadableIds }, list.Complete);
-        var all = await wal.AddPointsAsync(scheduled, request, cancellationToken);
-        return ReplacedContent.Skip(store.Current, all, request);
     }
 }

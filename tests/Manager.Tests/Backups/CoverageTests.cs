@@ -83,7 +83,7 @@ public sealed class CoverageTests
             ClaimIds = { "web/1//shop/conf" },
             Lost = new() { Lineage = later },
         };
-        var choice = VolumeRestores.ChoiceOf(_world.View, restore);
+        var choice = SnapshotChoices.Of(_world.View, restore);
 
         Assert.Equal("2", choice.From(snapshots, "latest").Id);
         Assert.Equal(doubts, choice.DoubtsAbout(snapshots, snapshots[1]).Count());

@@ -52,13 +52,13 @@ public sealed class MovedDirectoryTests
         await world.UpdateAsync("app", spec => spec.Task.Container.Mounts[0].Source = Present);
         var row = RestoreRows.OfBind(world.View, new() { Volume = Present }, new RandomIdSource(new Random(2)));
         var wanted = new StartRestoreRequest { Before = new() { Seconds = before }, Snapshots = { id } };
-        var plan = new RestorePlan();
+        var warnings = new List<string>();
 
         var former = MovedDirectories.FormerPathsOf(world.View, row).ConvertAll(path => BackupOf(path, lineage, 10));
-        MovedDirectories.Choose(world.View, BackupOf(Present, "same", 20), former, wanted, plan);
+        var chosen = MovedDirectories.Choose(world.View, BackupOf(Present, "same", 20), former, wanted, warnings);
 
-        Assert.Equal(isTaken ? earlier : Present, row.Progress.BackupOf);
-        Assert.Equal(isTaken || before < 20, plan.Warnings.Any(warning => warning.Contains(earlier)));
+        Assert.Equal(isTaken ? earlier : Present, chosen.Choice.Volume);
+        Assert.Equal(isTaken || before < 20, warnings.Any(warning => warning.Contains(earlier)));
 
         RestoreCandidates BackupOf(string path, string of, int time) => new(
             row,

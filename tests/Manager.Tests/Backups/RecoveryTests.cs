@@ -1,6 +1,7 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
+using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Backups;
 using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
@@ -334,7 +335,7 @@ public sealed class RecoveryTests
         var restore = RestoreOf(volume).Clone();
         restore.Snapshot = new BackupSnapshot { Mode = mode, Time = new Timestamp() };
         var transaction = new StoreTransaction().Update(VolumeRestores.Installed(restore));
-        foreach (var claim in VolumeRestores.ClaimsOf(_world.View, restore))
+        foreach (var claim in restore.ClaimsIn(_world.View))
         {
             transaction.Update(new VolumeClaim(claim) { NodeId = restore.TargetNodeId, TaskId = "" });
         }

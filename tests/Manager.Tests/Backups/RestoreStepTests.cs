@@ -91,10 +91,12 @@ public sealed class RestoreStepTests
         earlier.Progress.Outcome = RestoreProgress.Types.Outcome.Succeeded;
         world.Commit(new StoreTransaction().Create(earlier));
 
-        var backup = new BackupSnapshot { Time = new() { Seconds = backupTime } };
-        RestoreRows.SetSnapshot(world.View, row, backup, parts[0].Plan);
+        var backup = new BackupSnapshot { Id = "named", Owner = "db.1", Time = new() { Seconds = backupTime } };
+        request.Snapshots.Add(backup.Id);
+        VolumeCatalog[] catalogs = [new(row, new BackupCatalog(row.Volume, [backup]))];
+        var plan = SourcePlans.Of(world.View, catalogs, RestoreWish.Of(request, DateTimeOffset.UnixEpoch));
 
-        var warnings = string.Join('\n', parts[0].Plan.Warnings);
+        var warnings = string.Join('\n', plan.Warnings);
         Assert.Equal(warns, warnings.Contains("choose the backup 0123abcd", StringComparison.Ordinal));
     }
 

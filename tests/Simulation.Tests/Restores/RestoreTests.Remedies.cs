@@ -7,11 +7,13 @@ namespace SwarmOrleans.Tests.Simulation.Restores;
 /// <summary>What a remedy says is what its command then does.</summary>
 public sealed partial class RestoreTests
 {
-    // With many backups, the last common run is older than those that the store knows.
+    // With many backups, the last common run is not among the last ones, which the store knows anyway.
     [Theory]
-    [InlineData(1, 1)]
-    [InlineData(10, 2)]
-    public void LostNodeRemedy_StatesTheTimeThatItsCommandGoesBackTo(int backups, int content) => Run(async shop =>
+    [InlineData(1, 0, 2)]
+    [InlineData(1, 1, 1)]
+    [InlineData(10, 0, 2)]
+    [InlineData(10, 1, 1)]
+    public void LostNodeRemedies_StateTheirTimes_NewestFirst(int backups, int choice, int content) => Run(async shop =>
     {
         await shop.AddServiceAsync("mail", "w02");
         shop.Write(1);
@@ -24,16 +26,20 @@ public sealed partial class RestoreTests
             await shop.BackUpAsync("mail");
         }
 
+        var listed = BackupListing.Of(shop.View, shop.World.Time.GetUtcNow()).Backups.Single(b => b.Volume == "files");
         await shop.LoseAsync("w02");
         var remedy = NodeProblems.Of(shop.View, shop.View.Find<Node>("w02"), shop.World.Time.GetUtcNow())
-            .Symptoms[0].Remedies.Single(remedy => remedy.Commands.Count > 0);
+            .Symptoms[0].Remedies.Where(remedy => remedy.Commands.Count > 0).ElementAt(choice);
         var named = Assert.Single(remedy.Commands).Split(" --backup ").Skip(1);
         var rows = await shop.RestoreAsync(new StartRestoreRequest { LostNodeId = "w02", Snapshots = { named } });
 
         var oldest = rows.Min(row => row.Snapshot.Time.ToDateTimeOffset());
         Assert.Equal($"what was written since {oldest:u}", remedy.DataLoss);
+        Assert.Equal(choice == 1, listed.RecoveryPoint.Time.Equals(rows.Single(IsFiles).Snapshot.Time));
         Assert.All(rows, row => Assert.Contains($"{row.Volume} on {row.TargetNodeName}", remedy.Text));
         Assert.Equal(content, shop.Contents[1]);
+
+        static bool IsFiles(VolumeRestore row) => row.Volume == "files";
     });
 
     [Theory]
@@ -71,7 +77,7 @@ public sealed partial class RestoreTests
             var backups = shop.World.Target.SnapshotsIn("volumes/files");
             await shop.RestoreAsync(new RestoreFromBackupRequest(Latest("files")) { Snapshot = backups[0].Id });
             var unit = BackupUnits.Of(shop.View).Single(each => each.Volume == "files");
-            Assert.Equal(backups[0].Time, WalStatus.RecoveryPointOf(shop.View, unit, shop.World.Time.GetUtcNow()).Time);
+            Assert.Equal(backups[0].Time, LossForecasts.RecoveryPointOf(shop.View, unit, shop.World.Time.GetUtcNow()).Time);
             await shop.LoseAsync("w02");
             var remedy = NodeProblems.Of(shop.View, shop.View.Find<Node>("w02"), shop.World.Time.GetUtcNow())
                 .Symptoms[0].Remedies.Single(remedy => remedy.Commands.Count > 0);
@@ -109,10 +115,13 @@ public sealed partial class RestoreTests
         await shop.ReturnAsync("w02");
         await shop.UntilAsync("its copies are listed", () => ProblemsOf(shop).Count > 0);
 
-        var remedy = RestoreProblems.Of(shop.View, shop.World.Time.GetUtcNow())[0].Remedies.First();
-        var rows = await shop.UndoAsync(Assert.Single(remedy.Commands)["swarmctl backup undo ".Length..]);
+        var remedies = RestoreProblems.Of(shop.View, shop.World.Time.GetUtcNow())[0].Remedies
+            .Where(remedy => remedy.Text.StartsWith("use that copy", StringComparison.Ordinal))
+            .ToList();
+        var rows = await shop.UndoAsync(Assert.Single(remedies[1].Commands)["swarmctl backup undo ".Length..]);
 
-        Assert.Contains("it swaps back db on w01, files on w02, index on w02", remedy.Text);
+        Assert.Contains("it swaps back files on w02, index on w02", remedies[0].Text);
+        Assert.Contains("it swaps back db on w01, files on w02, index on w02", remedies[1].Text);
         Assert.Equal(Shop.Volumes, rows.Select(row => row.Volume).Order(StringComparer.Ordinal));
     });
 }

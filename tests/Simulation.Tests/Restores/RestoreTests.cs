@@ -214,6 +214,7 @@ public sealed partial class RestoreTests
         Assert.Collection(
             (await shop.RestoreAsync())[0].Plan.Warnings,
             warning => Assert.Contains("volume db has a newer backup", warning),
+            warning => Assert.EndsWith("add --only db", warning),
             warning => Assert.Contains("of volume db has only a dump", warning));
         Assert.Equal([1, 1, 1], shop.Contents);
 

@@ -25,6 +25,9 @@ internal sealed class SimBackupAgents(SimWorld world) : IBackupAgents, IRestoreA
     /// <summary>The restore command exits with an error half-way.</summary>
     public bool FailsLoads { get; set; }
 
+    /// <summary>The content that an upgrade makes of another.</summary>
+    public Func<int, int> Convert { get; set; } = content => content + SimUpgrades.NewFormat;
+
     /// <summary>Called after each change of a disk.</summary>
     public Action? OnChange { get; set; }
 

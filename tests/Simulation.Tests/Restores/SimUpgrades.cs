@@ -42,7 +42,7 @@ internal static class SimUpgrades
                 throw new NodeStreamException("the restore command exited with status 3");
             }
 
-            content[(nodeId, place.AsideName)] = dump + NewFormat;
+            content[(nodeId, place.AsideName)] = world.Backups.Convert(dump);
         }
 
         return new DatabaseUpgrade(plan) { Next = new ServerVersion(plan.Next) { Major = 18, MountTarget = "/new" } };

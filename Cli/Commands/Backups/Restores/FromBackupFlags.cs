@@ -66,6 +66,7 @@ internal sealed class FromBackupFlags(GlobalOptions globals)
             DiscardsFormer = volume.DiscardsFormer,
             BackupOf = result.GetValue(_origin) ?? "",
             SkipsUnreadable = result.GetValue(_skip),
+            RefusesFuture = globals.Terminal.HasInput,
         };
         if (result.GetValue(_before) is { } before)
         {
@@ -74,6 +75,7 @@ internal sealed class FromBackupFlags(GlobalOptions globals)
         }
 
         var restore = await client.RestoreFromBackupAsync(request, cancellationToken: cancellationToken);
+        RestoreReport.WriteLosses(globals.Error, [restore]);
         RestoreReport.WriteWarnings(globals.Error, restore);
         if (restore.Progress is null)
         {

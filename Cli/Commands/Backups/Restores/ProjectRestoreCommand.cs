@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Commands.Volumes;
 using SwarmOrleans.Cli.Contexts;
+using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
 
@@ -9,6 +10,8 @@ namespace SwarmOrleans.Cli.Commands.Backups;
 /// <summary><c>backup restore</c>.</summary>
 internal sealed class ProjectRestoreCommand(GlobalOptions globals)
 {
+    private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(10);
+
     private readonly Argument<string?> _project = new("PROJECT")
     {
         Description = "Compose project or stack",
@@ -23,6 +26,7 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
     private readonly Option<string?> _node =
         LocalVolumeClient.NodeOption("node that gets the data of dead nodes; by default the manager chooses");
 
+    private readonly Option<string[]> _only = OnlyOption("restore");
     private readonly Option<string?> _before = BeforeOption();
     private readonly Option<bool> _newest = NewestOption();
 
@@ -42,6 +46,18 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
             + "continuous backups restore exactly the earlier commits",
     };
 
+    public static Option<string[]> OnlyOption(string verb) => new("--only")
+    {
+        Description = $"{verb} only this volume or bind mount, or those of this service; can be repeated",
+        HelpName = "SERVICE|VOLUME",
+    };
+
+    /// <exception cref="CommandException">A manager would ignore the names, and take everything.</exception>
+    public static Task RequireOnlyAsync(
+        GlobalOptions globals, ParseResult result, IReadOnlyList<string> names, CancellationToken cancellationToken) =>
+        CapabilityCheck.RequireAsync(
+            globals.Client(result), names.Count > 0 ? [NodeCapabilities.PartialRestores] : [], cancellationToken);
+
     public static Option<bool> NewestOption() => new("--newest")
     {
         Description = "give each volume its newest data, and not that of the last run that has them all",
@@ -57,7 +73,7 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
         var command = new Command(
             "restore", "Restore the data of a project or a dead node, and set aside what it replaces")
         {
-            _project, _lostNode, _node, _before, _newest, _backups, _force, _dryRun, _discard, _skip,
+            _project, _lostNode, _only, _node, _before, _newest, _backups, _force, _dryRun, _discard, _skip,
         };
         command.SetAction(RunAsync);
         return command;
@@ -72,7 +88,8 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
             await OffsiteBackupCommands.RequireContinuousAsync(globals, result, cancellationToken);
         }
 
-        var list = await client.StartRestoreAsync(request, cancellationToken: cancellationToken);
+        await RequireOnlyAsync(globals, result, request.Only, cancellationToken);
+        var list = await PlanAsync(client, request, cancellationToken);
         var rows = list.Volumes;
         var output = globals.IsJson(result) ? globals.Error : globals.Output;
         RestoreReport.WritePlan(output, rows, TimeProvider.System.GetUtcNow());
@@ -97,6 +114,7 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
         if (request.DryRun)
         {
             request.DryRun = false;
+            request.RefusesFuture = false;
             request.Force = rows.Any(row => row.Progress.ReplacesData);
             if (request.Force)
             {
@@ -117,6 +135,22 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
         if (failures.Count > 0)
         {
             throw new CommandException(string.Join(Environment.NewLine, failures));
+        }
+    }
+
+    private async Task<VolumeRestoreList> PlanAsync(
+        RestoreControl.RestoreControlClient client, StartRestoreRequest request, CancellationToken cancellationToken)
+    {
+        using var call = client.StartRestoreAsync(request, cancellationToken: cancellationToken);
+        try
+        {
+            return await call.ResponseAsync.WaitAsync(QuietTime, TimeProvider.System, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            await globals.Error.WriteLineAsync(
+                "Reading the backups, and waiting until each node of the data has answered or is DOWN...");
+            return await call.ResponseAsync;
         }
     }
 
@@ -157,6 +191,8 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
             LostNodeId = await globals.NodeIdAsync(result, _lostNode, cancellationToken),
             NodeId = await globals.NodeIdAsync(result, _node, cancellationToken),
             Snapshots = { result.GetValue(_backups) ?? [] },
+            Only = { result.GetValue(_only) ?? [] },
+            RefusesFuture = globals.Terminal.HasInput,
             Force = result.GetValue(_force),
             DiscardsFormer = result.GetValue(_discard),
             SkipsUnreadable = result.GetValue(_skip),

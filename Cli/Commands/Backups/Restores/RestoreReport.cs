@@ -36,6 +36,16 @@ internal static class RestoreReport
                 output.WriteLine($"{row.Volume}: {remark}.");
             }
         }
+
+        WriteLosses(output, rows);
+    }
+
+    public static void WriteLosses(TextWriter output, IEnumerable<VolumeRestore> rows)
+    {
+        foreach (var row in rows.Where(row => row.Progress?.Loss.Length > 0))
+        {
+            output.WriteLine($"{row.Volume} {row.Progress.Loss}.");
+        }
     }
 
     public static void WriteWarnings(TextWriter error, VolumeRestore first)

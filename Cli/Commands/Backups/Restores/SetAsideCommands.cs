@@ -30,12 +30,16 @@ internal static class SetAsideCommands
             Description = "leave a volume as it is if its former content is gone, and swap back the others",
         };
         var command = new Command("undo", "Swap back what the last restore has replaced in a project") { name };
+        var only = ProjectRestoreCommand.OnlyOption("swap back");
         command.Add(partial);
+        command.Add(only);
         command.SetAction(async (result, cancellationToken) =>
         {
             var client = await ConnectAsync(globals, result, cancellationToken);
             var request = new NamedRestoreRequest { Name = result.GetValue(name) };
             request.AllowsPartial = result.GetValue(partial);
+            request.Only.AddRange(result.GetValue(only) ?? []);
+            await ProjectRestoreCommand.RequireOnlyAsync(globals, result, request.Only, cancellationToken);
             var undo = await client.UndoRestoreAsync(request, cancellationToken: cancellationToken);
             RestoreReport.WriteWarnings(globals.Error, undo.Volumes[0]);
             await new RestoreWait(globals, result).FinishAsync(undo.Volumes[0], cancellationToken);

@@ -1,7 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
-using SwarmOrleans.Control.Problems;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
 
@@ -27,72 +26,6 @@ public static class ReplayRules
         return WalReceivers.ArchitectureOf(node) == needed
             ? null
             : $"its WAL needs the architecture {needed}, and {view.NodeName(nodeId)} has another; choose another node";
-    }
-
-    /// <summary>Refuses a point that needs missing WAL.</summary>
-    /// <param name="row">That of the restore.</param>
-    /// <param name="chosen">Any snapshot or point.</param>
-    /// <param name="command">The user's, up to the ID of a backup.</param>
-    public static void RequireReachable(VolumeRestore row, BackupSnapshot chosen, string command)
-    {
-        if (chosen.Replay is not { Obstacle.Length: > 0 } replay)
-        {
-            return;
-        }
-
-        var way = replay.Alternative is { } last
-            ? $"the last reachable point is {last.Time.ToDateTimeOffset():u}: "
-                + $"swarmctl {command} {BackupNames.ShortId(last)}"
-            : $"see \"swarmctl backup ls {CommandWords.Quote(row.Progress?.BackupOf ?? row.Volume)}\"";
-        throw UseCaseException.Precondition($"{row.Title()} cannot be restored: {replay.Obstacle}; {way}");
-    }
-
-    /// <summary>The command of a request, up to the ID of a backup that replaces the refused one.</summary>
-    public static string CommandOf(StoreView view, StartRestoreRequest request, string refusedId) => Join(
-        "backup restore",
-        request.Project,
-        NodeFlag(view, "--lost-node", request.LostNodeId),
-        NodeFlag(view, "--node", request.NodeId),
-        request.Before is null ? "" : $"--before {request.Before.ToString().Trim('"')}",
-        request.Newest ? "--newest" : "",
-        Join([.. request.Snapshots.Except([refusedId]).Select(id => $"--backup {CommandWords.Quote(id)}")]),
-        "--backup");
-
-    /// <summary>The same for one volume.</summary>
-    public static string CommandOf(StoreView view, RestoreFromBackupRequest request) => Join(
-        $"volume restore {CommandWords.Quote(request.Volume)}",
-        request.BackupOf.Length > 0 ? $"--backup-of {CommandWords.Quote(request.BackupOf)}" : "",
-        NodeFlag(view, "--node", request.NodeId),
-        NodeFlag(view, "--from", request.FromNodeId),
-        request.Force ? "--force" : "",
-        "--from-backup");
-
-    /// <summary>Says so if a row has got a scheduled backup unasked, although it has continuous ones.</summary>
-    public static void NoteUnused(StoreView view, VolumeRestore row, StartRestoreRequest request, RestorePlan plan)
-    {
-        var isNamed = request.Snapshots.Any(id => row.Snapshot.Id.StartsWith(id, StringComparison.OrdinalIgnoreCase));
-        var stream = StreamsOf(view, row.Progress?.BackupOf ?? "").Find(other => other.Owner == row.Snapshot.Owner);
-        var newest = stream is null ? null : WalStatus.NewestWithout(view, stream, nodeId: "");
-        if (isNamed || row.Snapshot.Replay is { End: > 0 } || newest is null || newest.Time <= row.Snapshot.Time)
-        {
-            return;
-        }
-
-        var result = $"{row.Title()} gets its backup of {row.Snapshot.Time.ToDateTimeOffset():u}";
-        if (request.Before is not null)
-        {
-            plan.Warnings.Add($"{result}, because its continuous backups do not include that time");
-            return;
-        }
-
-        if (newest.Lineage.Length > 0 && row.Snapshot.Lineage.Length > 0 && newest.Lineage != row.Snapshot.Lineage)
-        {
-            plan.Warnings.Add($"{result}; its newest commits are of another copy, as after a start on an empty volume");
-            return;
-        }
-
-        row.Progress!.NewestTime = newest.Time;
-        plan.Warnings.Add($"{result}; its continuous backups have later commits, which --before TIME takes");
     }
 
     /// <summary>Checks a row that has its point, and adds the warnings.</summary>
@@ -183,9 +116,4 @@ public static class ReplayRules
 
         plan.Warnings.Add($"{gap}; before you start it, {step}");
     }
-
-    private static string NodeFlag(StoreView view, string flag, string nodeId) =>
-        nodeId.Length == 0 ? "" : $"{flag} {CommandWords.OfNode(view, nodeId)}";
-
-    private static string Join(params string[] words) => string.Join(' ', words.Where(word => word.Length > 0));
 }

@@ -29,7 +29,7 @@ internal static class WalProblems
 
         var chain = row.OpenChain();
         var volume = all.Find(other => other.Id == row.Id)!;
-        var loss = WalStatus.RecoveryPointOf(view, volume, now).Time is { } time
+        var loss = LossForecasts.RecoveryPointOf(view, volume, now).Time is { } time
             ? $"the loss of its machine would cost what was written since {time.ToDateTimeOffset():u}"
             : "the loss of its machine would cost all its data";
         if (WalSources.TaskOf(view, row) is not null && !WalStatus.IsStreaming(view, row, now))

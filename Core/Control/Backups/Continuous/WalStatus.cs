@@ -29,54 +29,6 @@ public static class WalStatus
     public static bool IsStreaming(StoreView view, WalStream row, DateTimeOffset now) =>
         IsCurrent(view, row, now) && Known(view, row, "").Exists(range => range.ChainId == row.OpenChain()!.Id);
 
-    /// <summary>For a volume or a bind mount.</summary>
-    public static RecoveryPoint RecoveryPointOf(StoreView view, BackupUnit unit, DateTimeOffset now)
-    {
-        var point = NewestPointOf(view, unit, now);
-
-        // Backups of content that a restore has replaced do not protect what is there now.
-        var restore = ReplacedContent.RestoreAfter(view, unit.Volume, unit.Claims.Select(c => c.Id), point.Time);
-        if (restore is { Snapshot: not null })
-        {
-            point.Time = restore.Progress.RestoredTime;
-        }
-        else if (restore is not null)
-        {
-            var known = KnownSnapshots.Of(view, unit.Volume, [unit.Owner]).FindAll(each => !each.IsDamaged);
-            point.Time = known.FindLast(snapshot => snapshot.Time <= restore.Progress.RestoredTime)?.Time;
-        }
-
-        return point;
-    }
-
-    private static RecoveryPoint NewestPointOf(StoreView view, BackupUnit unit, DateTimeOffset now)
-    {
-        var record = view.Find<BackupRecord>(unit.Id);
-        var last = KnownSnapshots.Of(view, unit.Volume, [unit.Owner]).FindLast(IsUsable);
-        var point = new RecoveryPoint { Time = last?.Time };
-        if (view.Find<WalStream>(unit.Id) is not { } row)
-        {
-            return point;
-        }
-
-        point.Ranges.AddRange(RangesOf(view, row, now));
-        point.Notes.AddRange(NotesOf(view, row, unit, now));
-        point.IsStreaming = IsStreaming(view, row, now) && row.OpenChain()!.NodeId != unit.NodeId;
-        if (NewestWithout(view, row, unit.NodeId) is { } newest && newest.Time.CompareTo(point.Time) > 0)
-        {
-            point.Time = newest.Time;
-        }
-
-        return point;
-
-        bool IsUsable(BackupSnapshot snapshot)
-        {
-            var hasFailed = record is { VerifyError.Length: > 0 } && snapshot.Id == record.LastGood.Snapshot.Id;
-            var doesNotLoad = record is { LoadError.Length: > 0 } && snapshot.Mode == BackupMode.Command;
-            return !snapshot.IsDamaged && !hasFailed && !doesNotLoad;
-        }
-    }
-
     /// <summary>One word for a unit of base backups.</summary>
     internal static string WordOf(StoreView view, WalStream? row, DateTimeOffset now)
     {
@@ -181,7 +133,8 @@ public static class WalStatus
         return ranges;
     }
 
-    private static IEnumerable<string> NotesOf(StoreView view, WalStream row, BackupUnit unit, DateTimeOffset now)
+    /// <summary>What a listing says beside the ranges.</summary>
+    internal static IEnumerable<string> NotesOf(StoreView view, WalStream row, BackupUnit unit, DateTimeOffset now)
     {
         var record = WalFacts.RecordOf(view, row);
         if (IsStreaming(view, row, now))

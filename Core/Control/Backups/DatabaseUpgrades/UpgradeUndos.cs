@@ -10,11 +10,13 @@ internal static class UpgradeUndos
 {
     /// <param name="view">The cluster state.</param>
     /// <param name="undone">The rows to undo.</param>
+    /// <param name="rows">The rows of the undo. That of a server whose version changes becomes the first.</param>
     /// <param name="plan">That of the undo, which is completed.</param>
-    public static void Complete(StoreView view, List<VolumeRestore> undone, RestorePlan plan)
+    public static void Complete(
+        StoreView view, List<VolumeRestore> undone, List<VolumeRestore> rows, RestorePlan plan)
     {
-        var first = undone[0];
-        if (first is not { Plan.Upgrade: { } upgrade, Progress.HasSwitched: true })
+        var changed = undone.Find(row => VersionChanges.Of(row) is not null);
+        if (changed is null)
         {
             foreach (var row in undone)
             {
@@ -25,67 +27,48 @@ internal static class UpgradeUndos
         }
 
         ManagerCapabilities.Require(view, NodeCapabilities.DatabaseUpgrades);
-        var service = view.FindByName<Service>(upgrade.ServiceName);
-        if (service is not { PendingDelete: false } || ServerVersions.MountOf(service.Spec, upgrade) is not { } mount)
+        var change = VersionChanges.Of(changed)!;
+        var service = view.FindByName<Service>(change.ServiceName);
+        if (service is not { PendingDelete: false } || ServerVersions.MountOf(service.Spec, change) is not { } mount)
         {
             throw UseCaseException.Precondition(
-                $"the undo also changes the image of {upgrade.ServiceName}; deploy that with {first.Title()} first");
+                $"the undo also changes the image of {change.ServiceName}; deploy that with {changed.Title()} first");
         }
 
-        if (undone.Find(row => !RestoreFacts.HasSetAside(view, row)) is { } gone)
+        if (changed.Plan?.Upgrade is not null)
         {
-            throw UseCaseException.Precondition($"the server needs the deleted former content of {gone.Title()}");
+            RequireWhole(view, changed, undone);
         }
 
-        // The user has gone back to that version by hand, so only the data is left to swap.
-        if (service.Spec.Task.Container.Image == upgrade.Former.Image && mount.Target == upgrade.Former.MountTarget)
+        if (rows.Find(row => row.Progress.UndoesId == changed.Id) is not { } undo)
         {
             return;
         }
 
-        plan.Upgrade = new DatabaseUpgrade
+        var present = VersionChanges.Of(Since(view, changed)[^1])!.Next;
+        var needed = change.Former;
+        undo.Progress.VersionChange = VersionChanges.Between(change, present, needed);
+        if (needed.MountTarget.Length == 0)
         {
-            ServiceId = service.Id,
-            ServiceName = upgrade.ServiceName,
-            MountSource = upgrade.MountSource,
-            Former = ServerVersions.Of(service.Spec, mount, Since(view, first)[^1].Plan.Upgrade.Next.Major),
-            Next = upgrade.Former.Clone(),
-        };
-        var time = (first.Progress.FormerTime ?? first.Progress.EndedAt).ToDateTimeOffset();
+            var gap = $"the former content of {changed.Title()} is for PostgreSQL {needed.Major}";
+            VersionChanges.RequireStopped(service, gap, "undo", needed, plan);
+            return;
+        }
+
+        // The service has that version already, so only the data is left to swap.
+        if (service.Spec.Task.Container.Image == needed.Image && mount.Target == needed.MountTarget)
+        {
+            return;
+        }
+
+        rows.Remove(undo);
+        rows.Insert(0, undo);
+        plan.Upgrade = VersionChanges.Between(change, ServerVersions.Of(service.Spec, mount, present.Major), needed);
+        plan.Upgrade.ServiceId = service.Id;
+        var time = (changed.Progress.FormerTime ?? changed.Progress.EndedAt).ToDateTimeOffset();
         plan.Warnings.Add(
-            $"{upgrade.ServiceName} returns to PostgreSQL {upgrade.Former.Major} and to its data of {time:u}; it loses "
-            + $"all that was written since, which is set aside with the data of version {plan.Upgrade.Former.Major}");
-    }
-
-    /// <summary>Refuses files on which the present version would fail or start empty.</summary>
-    public static void RequireReadable(StoreView view, VolumeRestore row, RestorePlan plan)
-    {
-        var later = SwitchesIn(view)
-            .Where(other => other.Volume == row.Volume)
-            .Where(other => other.Progress.EndedAt?.Seconds > row.Snapshot.Time?.Seconds)
-            .Select(other => other.Plan.Upgrade)
-            .ToList();
-        if (later is not [var first, ..] || first.Former.Major == later[^1].Next.Major)
-        {
-            return;
-        }
-
-        var service = view.FindByName<Service>(first.ServiceName);
-        if (service?.Spec.Task.Container?.Image == first.Former.Image)
-        {
-            return;
-        }
-
-        var gap = $"backup {BackupNames.ShortId(row.Snapshot)} has the files of PostgreSQL {first.Former.Major}, "
-            + $"and {first.ServiceName} has since changed to version {later[^1].Next.Major}";
-        var step = $"deploy version {first.Former.Major} with the mount at {first.Former.MountTarget}";
-        if (service is not null && !service.IsStopped())
-        {
-            throw UseCaseException.Precondition(
-                $"{gap}; run \"swarmctl service stop {first.ServiceName}\", restore again, and then {step}");
-        }
-
-        plan.Warnings.Add($"{gap}; before you start it, {step}");
+            $"{change.ServiceName} returns to PostgreSQL {needed.Major} and to its data of {time:u}; it loses "
+            + $"all that was written since, which is set aside with the data of version {present.Major}");
     }
 
     /// <summary>The first rows of the upgrades and undos that have succeeded, oldest first.</summary>
@@ -93,20 +76,41 @@ internal static class UpgradeUndos
         .Where(row => row is { Plan.Upgrade: not null, Progress.HasSwitched: true })
         .OrderBy(row => row.Progress.Sequence);
 
+    // The other rows of an upgrade have directories of the same server.
+    private static void RequireWhole(StoreView view, VolumeRestore first, List<VolumeRestore> undone)
+    {
+        var serverId = first.Plan.Upgrade.ServiceId;
+        var own = RestoreFacts.GroupOf(view, first).FindAll(row => row.Progress.UserIds.Contains(serverId));
+        if (own.Find(row => !row.ChangesNode() && !RestoreFacts.HasSetAside(view, row)) is { } gone)
+        {
+            throw UseCaseException.Precondition($"the server needs the deleted former content of {gone.Title()}");
+        }
+
+        if (own.Except(undone).FirstOrDefault() is { } left)
+        {
+            throw UseCaseException.Precondition($"--only: the server also needs the former content of {left.Title()}");
+        }
+    }
+
     private static List<VolumeRestore> Since(StoreView view, VolumeRestore row) =>
     [
-        .. SwitchesIn(view).Where(other => other.Volume == row.Volume && other.TargetNodeId == row.TargetNodeId)
-            .Where(other => other.Progress.Sequence >= row.Progress.Sequence),
+        .. VersionChanges.RowsOf(view, row.Volume)
+            .Where(other => other.TargetNodeId == row.TargetNodeId && other.Progress.Sequence >= row.Progress.Sequence),
     ];
 
     private static void RequireSameVersion(StoreView view, VolumeRestore row)
     {
-        var later = Since(view, row);
-        if (later.Count > 0 && later[0].Plan.Upgrade.Former.Major != later[^1].Plan.Upgrade.Next.Major)
+        if (Since(view, row) is not [var first, ..] later)
+        {
+            return;
+        }
+
+        var needed = VersionChanges.Of(first)!.Former.Major;
+        if (needed != VersionChanges.Of(later[^1])!.Next.Major)
         {
             throw UseCaseException.Precondition(
-                $"the former content of {row.Title()} is for PostgreSQL {later[0].Plan.Upgrade.Former.Major}; "
-                + $"run \"swarmctl backup undo {RestoreFacts.Shorten(later[^1].Id)}\" first");
+                $"the former content of {row.Title()} is for PostgreSQL {needed}; "
+                + $"run \"swarmctl backup undo {RestoreFacts.Shorten(later[^1].GroupId())}\" first");
         }
     }
 }

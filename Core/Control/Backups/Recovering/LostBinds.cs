@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
 
@@ -60,7 +61,7 @@ internal static class LostBinds
 
     /// <summary>The names of the services that wait for a restore.</summary>
     public static IEnumerable<string> UsersOf(StoreView view, VolumeRestore restore) => restore.Bind is null
-        ? VolumeRestores.ClaimsOf(view, restore).Select(claim => claim.Service)
+        ? restore.ClaimsIn(view).Select(claim => claim.Service)
         : restore.ClaimIds.Select(id => id.Split('/')[0]).Distinct();
 
     /// <summary>Whether a node has the disk of the lost one, as the identity of a volume on it shows.</summary>

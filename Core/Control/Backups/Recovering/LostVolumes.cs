@@ -54,7 +54,7 @@ internal sealed class LostVolumes(RecoveryState state)
 
     private VolumeRestore Decide(VolumeRestore restore, StoreTransaction transaction)
     {
-        var claims = VolumeRestores.ClaimsOf(_view, restore).FindAll(claim => claim.NodeId == restore.SourceNodeId);
+        var claims = restore.ClaimsIn(_view).FindAll(claim => claim.NodeId == restore.SourceNodeId);
         if (claims.Count == 0 && restore.Bind is not { IsReadOnly: true })
         {
             return Done(restore, "its claims have been released or moved");
@@ -198,7 +198,7 @@ internal sealed class LostVolumes(RecoveryState state)
     }
 
     private IEnumerable<string> SlotsOf(VolumeRestore restore) => restore.Bind is null
-        ? VolumeRestores.ClaimsOf(_view, restore).Select(BackupUnits.OwnerOf)
+        ? restore.ClaimsIn(_view).Select(BackupUnits.OwnerOf)
         : BindUnits.OwnersOf(restore);
 
     private VolumeRestore On(VolumeRestore restore, string nodeId) =>

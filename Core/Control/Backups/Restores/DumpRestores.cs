@@ -88,7 +88,7 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
         plan.Warnings.Add(
             $"backup {BackupNames.ShortId(row.Snapshot)} of {row.Title()} has the files of the server{version}, "
             + "because the dumps of that time did not load");
-        var server = VolumeRestores.LoaderOf(view, row) ?? VolumeRestores.ClaimsOf(view, row).FirstOrDefault();
+        var server = VolumeRestores.LoaderOf(view, row) ?? row.ClaimsIn(view).FirstOrDefault();
         var others = server is null ? [] : SecondVolume.AllOf(view, server, contents);
         return [.. others.Select(other => RowOf(row, other)).OfType<VolumeRestore>().Distinct()];
     }

@@ -55,7 +55,7 @@ internal static class ManualSteps
     private static IEnumerable<Service> ServicesOf(StoreView view, List<VolumeRestore> rows)
     {
         var slots = rows.Where(row => !row.IsReadOnly())
-            .SelectMany(row => VolumeRestores.ClaimsOf(view, row))
+            .SelectMany(row => row.ClaimsIn(view))
             .ToLookup(claim => claim.Service, claim => claim.Slot);
         return
             from restored in slots

@@ -47,7 +47,7 @@ internal static class NestedVolumeGuard
                 var id = BackupNames.ShortId(row.Snapshot);
                 var gap = $"backup {id} of {row.Progress.BackupOf} is incomplete: it lacks {path}";
                 var remedy = RemedyFor(row, path, origin, holder);
-                var isReplaced = VolumeRestores.ClaimsOf(view, row).Exists(claim => claim.Volume == holder?.Source);
+                var isReplaced = row.ClaimsIn(view).Exists(claim => claim.Volume == holder?.Source);
                 if (isReplaced && !row.IsRecovery)
                 {
                     throw UseCaseException.Precondition(
@@ -70,7 +70,7 @@ internal static class NestedVolumeGuard
     // The mount that has the path now, with its source expanded; null if only a container has it.
     private static Mount? HolderOf(StoreView view, VolumeRestore row, string path)
     {
-        var claims = VolumeRestores.ClaimsOf(view, row);
+        var claims = row.ClaimsIn(view);
         var isNested = NestedVolumes.Below(view, row.HomeNodeId(), claims).ContainsKey(path);
         var mounts =
             from claim in claims

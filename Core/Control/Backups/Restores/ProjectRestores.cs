@@ -39,6 +39,7 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
     {
         RequireValid();
         var units = BackupUnits.Of(view).FindAll(unit => unit.IsVolume && IsWanted(unit));
+        units = RestoreFilter.Apply(view, request.Only, units, unit => unit.Volume, unit => unit.Services);
         var hasBackups = units.Exists(unit => IsRestorable(unit) && unit.Gap == BackupGap.None);
         foreach (var unit in units.Where(unit => unit.Exclusion.Length > 0))
         {
@@ -91,6 +92,18 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
 
         MoveOtherPins([.. parts.SelectMany(part => part._units).SelectMany(ProjectsOf)]);
         return _rows;
+    }
+
+    /// <summary>The nodes that have the data that a request is about.</summary>
+    public static IEnumerable<string> NodesOf(StoreView view, StartRestoreRequest request)
+    {
+        if (request.LostNodeId.Length > 0)
+        {
+            return [request.LostNodeId];
+        }
+
+        var units = BackupUnits.Of(view).Where(unit => unit.Gap == BackupGap.None && unit.NodeId.Length > 0);
+        return units.Where(unit => ProjectsOf(unit).Contains(request.Project)).Select(unit => unit.NodeId).Distinct();
     }
 
     private static IEnumerable<string> ProjectsOf(BackupUnit unit) =>

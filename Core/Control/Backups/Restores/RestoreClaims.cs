@@ -13,7 +13,7 @@ internal static class RestoreClaims
     /// <summary>Why the volume cannot be locked as planned; null if it can.</summary>
     public static string? ConflictOf(StoreView view, VolumeRestore row)
     {
-        if (VolumeRestores.ClaimsOf(view, row)
+        if (row.ClaimsIn(view)
             .Exists(c => c.NodeId != row.TargetNodeId && c.NodeId != row.SourceNodeId))
         {
             return $"the claims on {row.Title()} have changed";
@@ -31,7 +31,7 @@ internal static class RestoreClaims
     /// The other claims of its slots that are not on its target, and without which they do not start.
     /// </summary>
     public static IEnumerable<VolumeClaim> LeftBehindBy(StoreView view, VolumeRestore row) =>
-        from own in VolumeRestores.ClaimsOf(view, row).Where(view.IsLive)
+        from own in row.ClaimsIn(view).Where(view.IsLive)
         from other in view.LocalVolumes.ClaimsBy(own.Service)
         where other.Slot == own.Slot && other.NodeId != row.TargetNodeId && !row.ClaimIds.Contains(other.Id)
         where OperationPlans.IsMounted(view, other)
@@ -121,7 +121,7 @@ internal static class RestoreClaims
 
     private static void MoveClaims(RestoreDraft draft, VolumeRestore row, string nodeId)
     {
-        foreach (var claim in VolumeRestores.ClaimsOf(draft.View, row).Where(claim => claim.NodeId != nodeId))
+        foreach (var claim in row.ClaimsIn(draft.View).Where(claim => claim.NodeId != nodeId))
         {
             draft.Writes.Update(claim.SwitchedTo(nodeId));
         }
@@ -140,7 +140,7 @@ internal static class RestoreClaims
         RestoreId = row.GroupId(),
         Type = VolumeOperation.Types.Type.Restore,
         Phase = Phase.Stopping,
-        Volumes = { VolumeRestores.ClaimsOf(view, row).Select(claim => claim.Volume).Prepend(row.Volume).Distinct() },
+        Volumes = { row.ClaimsIn(view).Select(claim => claim.Volume).Prepend(row.Volume).Distinct() },
         SourceNodeId = row.ChangesNode() ? row.SourceNodeId : "",
         SourceNodeName = row.Progress.SourceNodeName,
         TargetNodeId = row.TargetNodeId,

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
@@ -17,6 +18,7 @@ internal static class RestoreCopies
         var view = draft.View;
         var progress = row.Progress;
         var copies = view.LocalVolumes.CopiesOf(row.Volume).OrderBy(copy => copy.Id, StringComparer.Ordinal).ToList();
+        progress.SwappedAt = draft.Now.ToTimestamp();
         progress.FormerTime = RestoredMigrations.DataTimeOf(draft);
         progress.FormerCopies.AddRange(copies.Where(c => c.NodeId == row.TargetNodeId || c.NodeId == row.SourceNodeId));
 
@@ -101,7 +103,7 @@ internal static class RestoreCopies
         if (row.Bind is not null)
         {
             // The claims may spell the path in another way.
-            claimed.UnionWith(VolumeRestores.ClaimsOf(view, row).Select(claim => claim.NodeId));
+            claimed.UnionWith(row.ClaimsIn(view).Select(claim => claim.NodeId));
         }
 
         if (!hasRestored || claimed.Count == 0)
@@ -170,7 +172,7 @@ internal static class RestoreCopies
     {
         var judge = new CopyJudge(view);
         return !row.ChangesNode()
-            && VolumeRestores.ClaimsOf(view, row).TrueForAll(claim => judge.FaultOf(claim, former) is null);
+            && row.ClaimsIn(view).TrueForAll(claim => judge.FaultOf(claim, former) is null);
     }
 
     private static void Write(RestoreDraft draft, VolumeCopy copy)

@@ -1,5 +1,4 @@
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Contracts.Databases;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Releases;
@@ -32,6 +31,8 @@ public static class RestoreRows
             .DistinctBy(service => service.Id)
             .ToList();
         var stem = planned.Bind is null ? $"{planned.Volume[..Math.Min(MaxStemLength, planned.Volume.Length)]}-" : "";
+        var source = view.Find<Node>(planned.SourceNodeId);
+        var isSourceLost = planned.ChangesNode() && TaskFacts.IsDown(source);
         return new VolumeRestore(planned)
         {
             Stage = Stage.Downloading,
@@ -47,7 +48,8 @@ public static class RestoreRows
                 UserIds = { users.Select(service => service.Id) },
                 Projects = { users.Select(ProblemObjects.StackOf).Where(name => name.Length > 0).Distinct() },
                 SourceNodeName = planned.ChangesNode() ? view.NodeName(planned.SourceNodeId) : "",
-                IsSourceLost = planned.ChangesNode() && TaskFacts.IsDown(view.Find<Node>(planned.SourceNodeId)),
+                IsSourceLost = isSourceLost,
+                SourceDownAt = isSourceLost ? source?.Meta?.UpdatedAt : null,
             },
         };
     }
@@ -106,27 +108,42 @@ public static class RestoreRows
         row.Progress.BackupOf = LocalMounts.Normalize(name);
     }
 
+    /// <summary>Gives prepared rows their planned sources. A row that has none keeps its content.</summary>
+    public static void SetSources(StoreView view, SourcePlan sources, RestorePlan plan)
+    {
+        sources.RequireAccepted();
+        plan.Warnings.AddRange(sources.Warnings);
+        foreach (var source in sources.Sources.Where(source => source.Snapshot is not null))
+        {
+            var progress = source.Row.Progress;
+            progress.Loss = source.HasLoss ? source.Loss : "";
+            progress.BackupOf = source.BackupOf;
+            progress.NewestTime = source.Newer?.Time;
+            SetSnapshot(view, source.Row, source.Snapshot!, plan);
+        }
+    }
+
     /// <summary>Gives a prepared row its snapshot.</summary>
-    public static void SetSnapshot(StoreView view, VolumeRestore row, BackupSnapshot snapshot, RestorePlan plan)
+    internal static void SetSnapshot(StoreView view, VolumeRestore row, BackupSnapshot snapshot, RestorePlan plan)
     {
         row.Snapshot = snapshot;
         row.Progress.RestoredTime = snapshot.Time;
-        ReplacedContent.Warn(view, row, plan);
         var isOfFiles = snapshot.Mode != BackupMode.Command || row.IsReadOnly();
         if (isOfFiles)
         {
             // Its refusal comes first, since it knows the mount that the earlier version needs.
-            UpgradeUndos.RequireReadable(view, row, plan);
+            VersionChanges.RequireReadable(view, row, plan);
         }
 
         if (snapshot.Replay is not null)
         {
             ReplayRules.Check(view, row, plan);
+            VersionChanges.NoteReplay(view, row);
         }
 
         if (isOfFiles)
         {
-            if (!row.IsRecovery && VolumeRestores.ClaimsOf(view, row).Any(claim => HasAccounts(view, claim)))
+            if (!row.IsRecovery && row.ClaimsIn(view).Any(claim => VolumeKinds.HasAccounts(view, claim)))
             {
                 WarnOfPasswords(row, plan);
             }
@@ -303,10 +320,4 @@ public static class RestoreRows
     private static void WarnOfPasswords(VolumeRestore row, RestorePlan plan) => plan.Warnings.Add(
         $"the database in {row.Title()} gets the users and passwords of its backup; "
         + "set again any password that has changed since, or clients and backups cannot log in");
-
-    private static bool HasAccounts(StoreView view, VolumeClaim claim) =>
-        MountUser.Of(view, claim) is { Mount: { } mount, Service.Spec.Task.Container: { } container }
-        && DatabaseSpecs.KindOf(container) is { } kind
-        && kind != DatabaseKind.Redis
-        && DatabaseSpecs.DataMountOf(container, kind, container.Mounts)?.Target == mount.Target;
 }

@@ -32,9 +32,13 @@ internal sealed class RestoreScope
     public static List<AffectedService> Of(StoreView view, List<VolumeRestore> rows, DateTimeOffset now) =>
         new RestoreScope(view, rows).Find(rows, now);
 
-    /// <summary>The time of the oldest restored content that a migration works on; null if one is not known.</summary>
-    public static Timestamp? DataTimeOf(StoreView view, List<VolumeRestore> rows, Service migration) =>
-        new RestoreScope(view, rows).DataTimeOf(migration);
+    /// <summary>
+    /// The time of a migration's database, or without one, of the oldest restored content that it works on. Null if
+    /// that is not known.
+    /// </summary>
+    public static Timestamp? DataTimeOf(
+        StoreView view, List<VolumeRestore> rows, Service migration, DateTimeOffset now) =>
+        new RestoreScope(view, rows).DataTimeOf(migration, now);
 
     /// <summary>The services whose completion another of their stack awaits.</summary>
     public static List<Service> MigrationsIn(StoreView view)
@@ -65,7 +69,8 @@ internal sealed class RestoreScope
         var plan = rows[0].Plan;
         var all = _services.SelectMany(MigrationsOf).DistinctBy(service => service.Id).ToList();
         var migrations = all.FindAll(service => DataOf(service, _written).Count > 0);
-        var undone = migrations.FindAll(service => UndoneMigrations.Lacks(_view, service, DataTimeOf(service)));
+        var undone = migrations.FindAll(
+            service => UndoneMigrations.Lacks(_view, service, DataTimeOf(service, now)));
         if (rows[0].Progress.Source == RestoreProgress.Types.Source.Upgrade)
         {
             // An upgrade keeps all that has been written.
@@ -145,7 +150,7 @@ internal sealed class RestoreScope
         select other;
 
     // Its other volumes are as old as their last restores have left them.
-    private Timestamp? DataTimeOf(Service migration)
+    private Timestamp? DataTimeOf(Service migration, DateTimeOffset now)
     {
         var others = _view.All<VolumeRestore>()
             .Where(row => row.Progress is { Outcome: RestoreProgress.Types.Outcome.Succeeded, EndedAt: not null })
@@ -153,9 +158,26 @@ internal sealed class RestoreScope
             .OrderByDescending(row => row.Progress.Sequence)
             .DistinctBy(row => row.Volume)
             .Where(row => !UndoneMigrations.RanAfter(_view, migration, row.Progress.EndedAt));
-        return DataOf(migration, [.. _written, .. migration.UndoneMigration is null ? [] : others])
-            .Select(row => row.Progress.RestoredTime)
-            .MinBy(time => time?.Seconds ?? long.MinValue);
+        var data = DataOf(migration, [.. _written, .. migration.UndoneMigration is null ? [] : others]);
+        if (HasDatabase(migration))
+        {
+            data.RemoveAll(row => !VolumeKinds.IsDatabase(_view, row));
+            if (data.Count == 0)
+            {
+                return UndoneMigrations.IsDue(_view, migration) ? migration.UndoneMigration!.DataTime : now.ToTimestamp();
+            }
+        }
+
+        return data.Select(row => row.Progress.RestoredTime).MinBy(time => time?.Seconds ?? long.MinValue);
+    }
+
+    private bool HasDatabase(Service migration)
+    {
+        var reached = WithDependencies([migration]);
+        var project = migration.Spec.DependsOn.Count == 0 ? ProblemObjects.StackOf(migration) : null;
+        return _services.Where(service => reached.Contains(service.Id) || ProblemObjects.StackOf(service) == project)
+            .SelectMany(service => _view.LocalVolumes.ClaimsBy(NameOf(service)))
+            .Any(claim => VolumeKinds.IsDatabase(_view, claim));
     }
 
     // A migration that names no dependency may work on any data of its project.

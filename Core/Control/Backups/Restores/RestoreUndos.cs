@@ -3,6 +3,7 @@ using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
+using MovedPin = SwarmOrleans.Contracts.RestorePlan.Types.MovedPin;
 using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
 
 namespace SwarmOrleans.Control.Backups;
@@ -19,9 +20,9 @@ internal static class RestoreUndos
             || (name.Length >= MinIdLength && progress.GroupId.StartsWith(name, StringComparison.Ordinal)));
 
     /// <summary>A restore that undoes the last one with that name: all of it by ID, else one project's part.</summary>
-    public static List<VolumeRestore> Of(
-        StoreView view, string name, bool allowsPartial, IIdSource ids, DateTimeOffset now)
+    public static List<VolumeRestore> Of(StoreView view, NamedRestoreRequest request, IIdSource ids, DateTimeOffset now)
     {
+        var name = request.Name;
         var named = view.All<VolumeRestore>().Where(row => IsNamed(row, name) && !row.IsRecovery).ToList();
         if (named.Find(RestoreFacts.IsInProgress) is { } active)
         {
@@ -37,12 +38,15 @@ internal static class RestoreUndos
         var projects = wanted.SelectMany(row => row.Progress.Projects).ToHashSet();
         var users = wanted.SelectMany(row => row.Progress.UserIds).ToHashSet();
         var isPart = group.RemoveAll(row => !wanted.Contains(row) && !row.Progress.UserIds.Any(IsConcerned)) > 0;
-        plan.Pins.AddRange(pins.Where(pin => !isPart || IsConcerned(pin.ServiceId)));
+        pins = pins.Where(pin => !isPart || IsConcerned(pin.ServiceId));
+        var part = PartOf(view, request.Only, group);
+        plan.Pins.AddRange(part.Count < group.Count ? PinsOf(view, part, [.. pins]) : pins);
+        group = part;
         var rows = new List<VolumeRestore>();
         var gone = new List<string>();
         foreach (var row in group.Where(HasChanged))
         {
-            if (row.ChangesNode() || RestoreFacts.HasSetAside(view, row))
+            if (row.ChangesNode() ? !IsUndone(view, row) : RestoreFacts.HasSetAside(view, row))
             {
                 rows.Add(Reverse(view, row, ids));
             }
@@ -63,19 +67,52 @@ internal static class RestoreUndos
                 $"restore {RestoreFacts.Shorten(last.GroupId())} cannot be undone: it has no former content set aside");
         }
 
-        if (!allowsPartial && GapOf(view, rows, gone) is { } gap)
+        if (!request.AllowsPartial && GapOf(view, rows, gone) is { } gap)
         {
             throw UseCaseException.Precondition(
                 $"restore {RestoreFacts.Shorten(last.GroupId())} cannot be undone as a whole: {gap}; "
                 + "--partial swaps back the rest, which leaves data of two instants");
         }
 
-        UpgradeUndos.Complete(view, group, plan);
+        UpgradeUndos.Complete(view, group, rows, plan);
         RestoreRows.Group(view, rows, plan, now);
         return rows;
 
         bool IsConcerned(string serviceId) =>
             users.Contains(serviceId) || projects.Contains(ProblemObjects.StackOf(view.Find<Service>(serviceId)));
+    }
+
+    // A task runs only where all its volumes are, so those that change their node take its others along.
+    private static List<VolumeRestore> PartOf(StoreView view, IReadOnlyList<string> names, List<VolumeRestore> group)
+    {
+        var part = RestoreFilter.Apply(view, names, group, row => row.Volume, row => RestoreFacts.UsersOf(view, row));
+        while (group.Except(part).FirstOrDefault(row => part.Exists(other => MoveTogether(row, other))) is { } next)
+        {
+            part.Add(next);
+        }
+
+        return group.FindAll(part.Contains);
+
+        static bool MoveTogether(VolumeRestore first, VolumeRestore second) =>
+            first.ChangesNode() && second.ChangesNode() && first.Progress.UserIds.Any(second.Progress.UserIds.Contains);
+    }
+
+    // A project's bind mounts tie it to one node as a whole.
+    private static List<MovedPin> PinsOf(StoreView view, List<VolumeRestore> part, List<MovedPin> pins)
+    {
+        var own = pins.FindAll(pin => part.Exists(row => row.Progress.UserIds.Contains(pin.ServiceId)));
+        foreach (var other in pins.Except(own).Where(other => own.Exists(pin => pin.Former == other.Former)))
+        {
+            if (view.Find<Service>(other.ServiceId) is { } service
+                && other.Former == ProjectPins.ConstraintOf(ProjectPins.RecordOf(view, service).NodeId ?? ""))
+            {
+                throw UseCaseException.Precondition(
+                    $"--only: {service.Spec.Annotations.Name} would have to follow, since the bind mounts of a project "
+                    + "are on one node; copy the files that you need instead");
+            }
+        }
+
+        return own;
     }
 
     // Why the services would not get all their former data; null if they would.
@@ -95,7 +132,7 @@ internal static class RestoreUndos
     // As after a copy of the project's directory.
     private static bool HasSuccessor(StoreView view, VolumeRestore row)
     {
-        var claims = VolumeRestores.ClaimsOf(view, row);
+        var claims = row.ClaimsIn(view);
         var later =
             from own in claims
             from other in view.LocalVolumes.ClaimsBy(own.Service)
@@ -108,7 +145,7 @@ internal static class RestoreUndos
     }
 
     private static bool IsUndone(StoreView view, VolumeRestore row) => view.All<VolumeRestore>()
-        .Where(other => other.Volume == row.Volume && other.TargetNodeId == row.TargetNodeId)
+        .Where(other => other.Volume == row.Volume && other.TargetNodeId == row.HomeNodeId())
         .Where(other => other.Progress is not null && HasChanged(other))
         .MaxBy(other => other.Progress.Sequence)?.Progress.UndoesId == row.Id;
 
@@ -150,7 +187,7 @@ internal static class RestoreUndos
                 $"the former content of {row.Title()} is on {name}, which is not READY");
         }
 
-        if (VolumeRestores.ClaimsOf(view, row).Find(claim => claim.NodeId != row.TargetNodeId) is { } moved)
+        if (row.ClaimsIn(view).Find(claim => claim.NodeId != row.TargetNodeId) is { } moved)
         {
             throw UseCaseException.Precondition(
                 $"{row.Title()} has moved to {view.NodeName(moved.NodeId)} since; "

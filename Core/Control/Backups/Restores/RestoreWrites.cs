@@ -78,7 +78,7 @@ public sealed class RestoreWrites(
     {
         var view = await store.ViewAsync(cancellationToken);
         ManagerCapabilities.Require(view, NodeCapabilities.Restores);
-        var rows = RestoreUndos.Of(view, request.Name, request.AllowsPartial, ids, time.GetUtcNow());
+        var rows = RestoreUndos.Of(view, request, ids, time.GetUtcNow());
         await InspectAsync(rows, cancellationToken);
         return await BeginAsync(rows, cancellationToken);
     }

@@ -20,7 +20,7 @@ internal static class RestoredMigrations
     {
         foreach (var (entry, stored) in MigrationsOf(draft))
         {
-            var dataTime = RestoreScope.DataTimeOf(draft.View, draft.Rows, stored);
+            var dataTime = RestoreScope.DataTimeOf(draft.View, draft.Rows, stored, draft.Now);
             var earlier = UndoneMigrations.MarkOf(draft.View, stored);
             if (entry.IsUndone)
             {

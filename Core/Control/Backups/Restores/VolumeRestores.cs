@@ -14,14 +14,6 @@ public static class VolumeRestores
     /// <summary>Whether the leader still has work to do for it.</summary>
     public static bool IsActive(VolumeRestore restore) => restore is { Stage: < Stage.Failed };
 
-    /// <summary>Its claims that still exist.</summary>
-    public static List<VolumeClaim> ClaimsOf(StoreView view, VolumeRestore restore)
-    {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(restore);
-        return [.. restore.ClaimIds.Select(view.Find<VolumeClaim>).OfType<VolumeClaim>()];
-    }
-
     /// <summary>A new row for a checked operation, without its snapshot.</summary>
     public static VolumeRestore For(StoreView view, VolumeOperation operation, string id)
     {
@@ -39,59 +31,6 @@ public static class VolumeRestores
             Force = operation.Force,
             ClaimIds = { claims.Select(claim => claim.Id).Order(StringComparer.Ordinal) },
         };
-    }
-
-    /// <summary>What "latest" means for a restore.</summary>
-    /// <param name="view">The cluster state.</param>
-    /// <param name="restore">Its row.</param>
-    /// <param name="lostNodeId">The node whose data the user has asked for; may be empty.</param>
-    public static SnapshotChoice ChoiceOf(StoreView view, VolumeRestore restore, string lostNodeId = "")
-    {
-        var volume = restore.Progress?.BackupOf ?? restore.Volume;
-        var claims = ClaimsOf(view, restore);
-        var owners = BindUnits.OwnersOf(restore);
-        if (restore.IsRecovery)
-        {
-            return new SnapshotChoice(volume, owners, CopyIdentities.LineageOf(restore.Lost))
-            {
-                IsStrict = true,
-                NeedlessIds = FallbackBackups.NeedlessIn(view),
-                IsChosen = restore.Bind is null && restore.Lost?.Lineage.Length > 0,
-            };
-        }
-
-        if (volume != restore.Volume)
-        {
-            var others = view.LocalVolumes.ClaimsOf(volume);
-            claims = others.DistinctBy(claim => claim.NodeId).Count() == 1 ? [.. others] : [];
-            owners = claims.ConvertAll(BackupUnits.OwnerOf);
-        }
-
-        var last = owners
-            .Select(owner => view.Find<BackupRecord>($"{BackupNames.RepositoryOf(volume)}/{owner}")?.LastGood?.Snapshot)
-            .FirstOrDefault(snapshot => snapshot is not null);
-        var choice = new SnapshotChoice(volume, owners, last?.Lineage ?? "")
-        {
-            LastGoodId = last?.Id ?? "",
-            NeedlessIds = FallbackBackups.NeedlessIn(view),
-        };
-        if (LocalMounts.IsBind(volume))
-        {
-            var wasRestored = view.All<VolumeRestore>().Any(row => row.Volume == volume
-                && row is { Stage: Stage.Done, Error.Length: 0 }
-                && row.Snapshot?.Lineage == choice.Lineage);
-            return choice with { IsChosen = wasRestored };
-        }
-
-        // After a start without its data, the volume's own backups may be those of an empty database.
-        var copy = claims.Count == 0 ? null : view.LocalVolumes.Copy(claims[0].NodeId, volume);
-        if (claims.Find(claim => claim.Warning.Length > 0) is { } warned)
-        {
-            copy = warned.PreviousNodeId == lostNodeId ? view.LocalVolumes.Copy(lostNodeId, volume) : null;
-        }
-
-        var wanted = copy is { Warning.Length: 0 } ? copy.Expected : null;
-        return choice with { Lineage = CopyIdentities.LineageOf(wanted), IsChosen = wanted?.Lineage.Length > 0 };
     }
 
     /// <summary>
@@ -246,7 +185,7 @@ public static class VolumeRestores
 
     /// <summary>The claim whose service has a restore command; null if none has.</summary>
     internal static VolumeClaim? LoaderOf(StoreView view, VolumeRestore restore) =>
-        ClaimsOf(view, restore).Find(c => CanLoad(view, c) && BackupUnits.MayChoose(view, c));
+        restore.ClaimsIn(view).Find(c => CanLoad(view, c) && BackupUnits.MayChoose(view, c));
 
     /// <summary>Whether the store has something of restores that an older manager would ignore.</summary>
     internal static bool AreInUse(StoreView view) =>

@@ -36,7 +36,7 @@ internal static class ReplacementPlans
             plan.Obstacles.Add(error);
         }
 
-        var units = BackupUnits.Of(view).FindAll(unit => unit.IsVolume && WasOn(unit, node));
+        var units = BackupUnits.Of(view).FindAll(unit => unit.IsVolume && LossForecasts.WasOn(unit, node.Id));
         var restores = view.All<VolumeRestore>()
             .Where(row => row.IsInProgress())
             .Where(row => row.SourceNodeId == node.Id || IsOnSuccessor(view, row, node) || units.Exists(Concerns(row)));
@@ -74,25 +74,18 @@ internal static class ReplacementPlans
     private static bool IsOnSuccessor(StoreView view, VolumeRestore row, Node node) =>
         node.Replacement is { } begun && view.Find<Node>(row.TargetNodeId)?.Description?.Hostname == begun.Hostname;
 
-    // A task with the affinity "prefer" has started elsewhere, without its data.
-    private static bool WasOn(BackupUnit unit, Node node) =>
-        unit.NodeId == node.Id || unit.Claims.Any(claim => claim.PreviousNodeId == node.Id && claim.Warning.Length > 0);
-
     private static void Add(MaintenancePlan plan, StoreView view, BackupUnit unit, Node node)
     {
         var name = CommandWords.OfNode(view, node.Id);
         var hasBackups = unit.Gap == BackupGap.None && view.Count<BackupTarget>() > 0;
-        List<string> owners = hasBackups ? [.. unit.Claims.Select(BackupUnits.OwnerOf)] : [];
-        var last = KnownSnapshots.Without(view, node.Id, unit.Volume, owners).LastOrDefault();
+        var source = hasBackups ? LossForecasts.Of(view, unit, node.Id) : null;
+        var last = source?.Snapshot;
         var isAwaited = view.LiveClaimsOn(node.Id)
             .Any(claim => claim.Volume == unit.Volume && OperationPlans.IsMounted(view, claim));
         if (last is not null && unit.NodeId == node.Id)
         {
             plan.BackupTimes[unit.Volume] = last.Time;
-            var loses = last.Replay is { Before: null }
-                ? "gets every commit that has arrived, and loses at most"
-                : "loses";
-            plan.Effects.Add($"{unit.Title} {loses} what was written since {last.Time.ToDateTimeOffset():u}");
+            plan.Effects.Add($"{unit.Title} {source!.Loss}");
         }
         else if (last is not null)
         {

@@ -109,7 +109,7 @@ public sealed class FallbackBackupTests : BackupWorldTest
     private BackupSnapshot Latest()
     {
         var row = new VolumeRestore { Volume = "db", ClaimIds = { VolumeClaim.IdOf("db", 1, "db") } };
-        return VolumeRestores.ChoiceOf(View, row).From(Snapshots, SnapshotChoice.Latest);
+        return SnapshotChoices.Of(View, row).From(Snapshots, SnapshotChoice.Latest);
     }
 
     private async Task FailTrialAsync(params string[] labels)

@@ -11,7 +11,7 @@ public sealed class AnonymousVolumeTests : MonitoredTest
 {
     private const string Warning = "a failover would leave";
 
-    private readonly RestorePlan _plan = new();
+    private readonly List<string> _warnings = [];
 
     [Theory]
     [InlineData("/www/uploads", "", true)]
@@ -89,8 +89,7 @@ public sealed class AnonymousVolumeTests : MonitoredTest
         var row = await DeployAsync(path);
 
         Assert.Equal(taken, Choose(row, before, id).Choice.Volume);
-        Assert.Equal(taken == "own" ? row.Volume : taken, row.Progress.BackupOf);
-        Assert.Matches(text, string.Concat(_plan.Warnings));
+        Assert.Matches(text, string.Concat(_warnings));
     }
 
     [Fact]
@@ -113,7 +112,7 @@ public sealed class AnonymousVolumeTests : MonitoredTest
     private RestoreCandidates Choose(VolumeRestore row, int before, string id)
     {
         var wanted = new StartRestoreRequest { Before = new Timestamp { Seconds = before }, Snapshots = { id } };
-        return EarlierVolumes.Choose(View, Of("own", 30), [Of("second", 20), Of("first", 10)], wanted, _plan);
+        return EarlierVolumes.Choose(View, Of("own", 30), [Of("second", 20), Of("first", 10)], wanted, _warnings);
 
         RestoreCandidates Of(string name, int second) => new(
             row,

@@ -19,7 +19,7 @@ public static class RestoreProblems
     {
         var symptoms = view.All<VolumeRestore>()
             .OrderByDescending(row => row.Meta.Version.Index)
-            .Select(row => OfRevert(view, row) ?? OfFailure(view, row) ?? OfNewerCopy(view, row))
+            .Select(row => OfRevert(view, row) ?? OfFailure(view, row) ?? ReturnedCopies.SymptomOf(view, row, now))
             .Concat(RestoreFacts.SetAsideIn(view).Select(row => OfSetAside(view, row, now)))
             .Concat(view.All<Service>().Select(service => OfMigration(view, service, now)));
         return [.. symptoms.OfType<Symptom>().DistinctBy(symptom => symptom.Id)];
@@ -79,51 +79,6 @@ public static class RestoreProblems
             row, ProblemKinds.Restore, Severity.Critical, $"its restore has failed: {row.Error}", remedies);
     }
 
-    private static Symptom? OfNewerCopy(StoreView view, VolumeRestore row)
-    {
-        if (RestoreCopies.NewerOne(view, row) is not { } copy || WasUndone(view, row))
-        {
-            return null;
-        }
-
-        var node = CommandWords.OfNode(view, copy.NodeId);
-        var isBystander = IsBystander(row, copy);
-        var hasReturned =
-            !isBystander && (row.IsRecovery || row.RejoinedNodeId.Length > 0 || row.Progress.IsSourceLost);
-        var origin = row.Snapshot is null ? "" : $" from the backup of {row.Snapshot.Time.ToDateTimeOffset():u}";
-        var finding = hasReturned ? "has since returned with" : "has a copy with";
-        var cause = isBystander && row.Progress.RestoredTime is null
-            ? $"its node was lost, and {node} has an older copy than that node had"
-            : $"it was restored{origin}, and {node} {finding} what was written later";
-        var isLast = !row.IsRecovery && !view.All<VolumeRestore>()
-            .Any(other => other.Volume == row.Volume && other.Progress?.Sequence > row.Progress?.Sequence);
-        var volume = CommandWords.Quote(row.Volume);
-        var undo = RestoreRemedies.Undo(view, "use that copy", row.Volume);
-        var claim = Remedy.Run("use that copy", $"volume claim {volume} --node {node}");
-        var use = isLast && copy.NodeId == row.SourceNodeId && undo.IsPossible ? undo : claim;
-        var drop = LocalMounts.IsBind(row.Volume)
-            ? Remedy.Run($"delete it on {node}, or only forget it", $"volume release {volume} --node {node}")
-            : Remedy.Run("delete it", $"volume rm {volume} --node {node}");
-        var symptom = SymptomOf(
-            row,
-            ProblemKinds.Restore,
-            hasReturned ? Severity.Warning : Severity.Advice,
-            cause,
-            use.Losing("what was written since the restore"),
-            drop.Losing($"what was written only on {node}"));
-        return row.IsRecovery ? symptom : symptom with { Id = $"{ProblemKinds.Restore}/{copy.Id}" };
-    }
-
-    // The undo's own row reports the copy that it has left.
-    private static bool WasUndone(StoreView view, VolumeRestore row) => view.All<VolumeRestore>()
-        .Any(other => other is { Stage: Stage.Done, Error: "" } && other.Progress?.UndoesId == row.Id);
-
-    // In the restore of a lost node, a copy that is not that node's.
-    private static bool IsBystander(VolumeRestore row, VolumeCopy copy) =>
-        row is { IsRecovery: false, Bind: null, Progress.IsSourceLost: true }
-        && copy.NodeId != row.SourceNodeId
-        && copy.Identity?.Id != row.FormerCopyOn(row.SourceNodeId)?.Identity?.Id;
-
     private static Symptom? OfSetAside(StoreView view, VolumeRestore row, DateTimeOffset now)
     {
         var since = row.Progress.EndedAt.ToDateTimeOffset();
@@ -157,7 +112,8 @@ public static class RestoreProblems
 
     private static string CancelLine(VolumeRestore row) => $"volume cancel {CommandWords.Quote(row.Volume)}";
 
-    private static Symptom SymptomOf(
+    /// <summary>A problem of a row's volume.</summary>
+    internal static Symptom SymptomOf(
         VolumeRestore row, string kind, Severity severity, string cause, params Remedy[] remedies)
     {
         var subject = new ProblemObject { Type = ProblemObject.Types.Type.Volume, Id = row.Volume, Name = row.Volume };

@@ -20,7 +20,7 @@ public static class MovedDirectories
         }
 
         var paths =
-            from own in VolumeRestores.ClaimsOf(view, row)
+            from own in row.ClaimsIn(view)
             from other in view.LocalVolumes.ClaimsBy(own.Service)
             where other.Slot == own.Slot && LocalMounts.IsBind(other.Volume)
             where !view.LocalVolumes.ClaimsOf(other.Volume).Any(claim => OperationPlans.IsMounted(view, claim))
@@ -36,33 +36,33 @@ public static class MovedDirectories
     /// <param name="own">The backups of its path.</param>
     /// <param name="former">Those of its former paths.</param>
     /// <param name="wanted">The time limit, and the backups that the user has named.</param>
-    /// <param name="plan">Gets a warning.</param>
+    /// <param name="warnings">Gets a warning.</param>
     public static RestoreCandidates Choose(
         StoreView view,
         RestoreCandidates own,
         List<RestoreCandidates> former,
         StartRestoreRequest wanted,
-        RestorePlan plan)
+        List<string> warnings)
     {
         var row = own.Row;
         var related = former.FindAll(other => IsSameDirectory(view, own, other));
         var lacksBackup = !HasEligible(own) && own.Choice.UnreadableIds.Count == 0;
-        var chosen = related.Find(HasNamed) ?? (lacksBackup ? related.Find(HasEligible) : null);
-        if (HasNamed(own))
+        var named = related.Find(other => other.HasNamed(wanted));
+        var chosen = named ?? (lacksBackup ? related.Find(HasEligible) : null);
+        if (own.HasNamed(wanted))
         {
             return own;
         }
 
         if (chosen is not null)
         {
-            row.Progress.BackupOf = chosen.Choice.Volume;
-            plan.Warnings.Add($"{row.Title()} gets a backup of its earlier path, {chosen.Choice.Volume}");
+            warnings.Add($"{row.Title()} gets a backup of its earlier path, {chosen.Choice.Volume}");
             return chosen;
         }
 
         foreach (var path in former.Where(other => lacksBackup && HasEligible(other)).Select(c => c.Choice.Volume))
         {
-            plan.Warnings.Add(
+            warnings.Add(
                 $"if {row.Volume} was moved from {path}, run "
                 + $"\"swarmctl volume restore {CommandWords.Quote(row.Volume)} "
                 + $"--backup-of {CommandWords.Quote(path)} --from-backup latest --force\"");
@@ -72,8 +72,6 @@ public static class MovedDirectories
 
         bool HasEligible(RestoreCandidates path) =>
             path.Snapshots.Any(snapshot => snapshot.Time.Seconds <= (wanted.Before?.Seconds ?? long.MaxValue));
-
-        bool HasNamed(RestoreCandidates path) => wanted.Snapshots.Any(id => RunChoice.IsKnown(id, [path]));
     }
 
     // The lineage moves with a directory, but a copy may lack it. A project's directories keep their names.

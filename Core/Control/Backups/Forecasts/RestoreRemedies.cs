@@ -13,12 +13,20 @@ internal static class RestoreRemedies
     public static RandomIdSource NewIds() => new(new Random(0));
 
     /// <summary>Not possible if the command would be refused.</summary>
-    public static Remedy Undo(StoreView view, string purpose, string name)
+    public static Remedy Undo(StoreView view, string purpose, string name, string? only = null)
     {
-        var remedy = Remedy.Run(purpose, $"backup undo {CommandWords.Quote(name)}");
+        var request = new NamedRestoreRequest { Name = name };
+        var command = $"backup undo {CommandWords.Quote(name)}";
+        if (only is not null)
+        {
+            request.Only.Add(only);
+            command += $" {RestoreWish.Flags("--only", request.Only)}";
+        }
+
+        var remedy = Remedy.Run(purpose, command);
         try
         {
-            var rows = RestoreUndos.Of(view, name, allowsPartial: false, NewIds(), DateTimeOffset.UnixEpoch);
+            var rows = RestoreUndos.Of(view, request, NewIds(), DateTimeOffset.UnixEpoch);
             return remedy.Noting($"it swaps back {PlacesOf(rows)}").Noting(rows[0].Plan.Warnings);
         }
         catch (UseCaseException)

@@ -46,6 +46,9 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
     private string FreshStart =>
         LocalMounts.IsBind(Volume) ? "started again empty, or been copied by hand" : "started again empty";
 
+    /// <summary>Whether the user has written that word in place of an ID.</summary>
+    public static bool IsLatest(string wanted) => Latest.Equals(wanted, StringComparison.OrdinalIgnoreCase);
+
     /// <param name="snapshots">The complete ones, oldest first.</param>
     /// <param name="wanted"><see cref="Latest"/>, or the start of an ID.</param>
     /// <exception cref="UseCaseException">None fits, or several do.</exception>
@@ -58,7 +61,7 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
             throw new UseCaseException(UseCaseError.NotFound, $"volume {Volume} has no {kind}backup");
         }
 
-        if (!Latest.Equals(wanted, StringComparison.OrdinalIgnoreCase))
+        if (!IsLatest(wanted))
         {
             return ById(snapshots, wanted);
         }
@@ -120,8 +123,8 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
 
         if (Replaced is not null)
         {
-            yield return $"volume {Volume} has had no backup since its last restore; the newer backup "
-                + $"{Describe(Replaced)} is skipped, because that restore has replaced its content";
+            yield return $"the newer backup {Describe(Replaced)} of volume {Volume} is skipped, "
+                + "because a restore has replaced its content";
         }
 
         if (EarlierCopies(own, latest) is [var earlier, ..])

@@ -14,10 +14,8 @@ namespace SwarmOrleans.Control.Backups;
 /// <summary>Plans <c>backup restore --lost-node</c> on the snapshots that the store knows. Pure.</summary>
 internal sealed class LostNodeRemedy
 {
-    private const string Purpose = "restore its last backups on another node";
-
     // The problem of each service on the node has the same remedy.
-    private static readonly ConditionalWeakTable<StoreView, ConcurrentDictionary<string, Remedy>> Planned = [];
+    private static readonly ConditionalWeakTable<StoreView, ConcurrentDictionary<string, List<Remedy>>> Planned = [];
 
     private readonly StoreView _view;
     private readonly StartRestoreRequest _request;
@@ -26,27 +24,45 @@ internal sealed class LostNodeRemedy
     private readonly List<string> _flags = [];
     private readonly List<string> _effects = [];
 
-    private LostNodeRemedy(StoreView view, string nodeId)
+    // Whether a common run has chosen older data for a volume than it has.
+    private bool _hasNewer;
+
+    private LostNodeRemedy(StoreView view, string nodeId, bool newest)
     {
         _view = view;
-        _request = new StartRestoreRequest { LostNodeId = nodeId, SeparatesProjects = true };
+        _request = new StartRestoreRequest
+        {
+            LostNodeId = nodeId,
+            SeparatesProjects = true,
+            SkipsUnreadable = true,
+            Newest = newest,
+        };
     }
 
-    private static Remedy None => Remedy.Manual(Purpose).If(false);
-
-    /// <summary>Possible for a dead node whose data has backups, while another node can take them.</summary>
-    public static Remedy Of(StoreView view, string nodeId)
+    /// <summary>
+    /// The one that loses the least first. None unless the node is dead, its data has backups, and another node can
+    /// take them.
+    /// </summary>
+    public static IReadOnlyList<Remedy> Of(StoreView view, string nodeId)
     {
         var hasData = view.LocalVolumes.ClaimsOn(nodeId).Any(view.IsLive);
         if (!hasData || view.Count<BackupTarget>() == 0 || !TaskFacts.IsDown(view.Find<Node>(nodeId)))
         {
-            return None;
+            return [];
         }
 
-        return Planned.GetOrCreateValue(view).GetOrAdd(nodeId, id => new LostNodeRemedy(view, id).Plan());
+        return Planned.GetOrCreateValue(view).GetOrAdd(nodeId, id => PlanAll(view, id));
     }
 
-    private Remedy Plan()
+    private static List<Remedy> PlanAll(StoreView view, string nodeId)
+    {
+        var usual = new LostNodeRemedy(view, nodeId, newest: false);
+        var ofCommonRun = usual.Plan();
+        var ofNewest = usual._hasNewer ? new LostNodeRemedy(view, nodeId, newest: true).Plan() : null;
+        return [.. new[] { ofNewest, ofCommonRun }.OfType<Remedy>()];
+    }
+
+    private Remedy? Plan()
     {
         var whole = new ProjectRestores(_view, _request, RestoreRemedies.NewIds());
         List<ProjectRestores> parts;
@@ -56,7 +72,7 @@ internal sealed class LostNodeRemedy
         }
         catch (UseCaseException)
         {
-            return None;
+            return null;
         }
 
         _effects.AddRange(whole.Plan.Warnings);
@@ -77,20 +93,24 @@ internal sealed class LostNodeRemedy
 
     private void Plan(ProjectRestores part, List<VolumeRestore> rows)
     {
-        var all = rows.FindAll(row => row.Progress.Source == Source.Snapshot).ConvertAll(r => CandidatesOf(r, part));
-        var lacking = all.FindAll(volume => volume.Snapshots.Count == 0).ConvertAll(volume => volume.Row);
+        var all = rows.FindAll(row => row.Progress.Source == Source.Snapshot)
+            .ConvertAll(row => StoredCatalogs.Of(_view, row));
+        var plan = SourcePlans.Of(_view, all, RestoreWish.Of(_request, DateTimeOffset.UnixEpoch));
+        var lacking = plan.Sources.Where(source => source.Snapshot is null).Select(source => source.Row).ToList();
         var released = lacking.FindAll(row => row.ChangesNode() && !row.IsReadOnly());
-        all.RemoveAll(volume => released.Contains(volume.Row));
         rows.RemoveAll(lacking.Contains);
-        RunChoice.Apply(_view, all, _request, part.Plan);
+        plan = plan with { Sources = [.. plan.Sources.Where(source => source.Snapshot is not null)] };
+        RestoreRows.SetSources(_view, plan, part.Plan);
+        _hasNewer |= plan.Sources.Any(source => source.Newer is not null);
         if (released.Count == 0 && rows.Count > 0)
         {
             RestoreRemedies.Complete(_view, rows, part.Plan);
         }
 
-        // The target may have a common run that is older than the store knows, and the command would take that.
+        // The target may have a common run that the store does not know, and the command would take that.
         var chosen = rows.Where(row => row.Snapshot is { Replay: null } && !row.IsReadOnly()).ToList();
-        if (chosen.DistinctBy(row => row.Snapshot.Run).Count() > 1)
+        var isReplayed = rows.Exists(row => row.Snapshot?.Replay is not null);
+        if ((_request.Newest || !isReplayed) && chosen.DistinctBy(row => row.Snapshot.Run).Count() > 1)
         {
             _flags.AddRange(
                 chosen.Where(row => row.ChangesNode()).Select(row => $" --backup {BackupNames.ShortId(row.Snapshot)}"));
@@ -98,7 +118,7 @@ internal sealed class LostNodeRemedy
 
         var withoutSpool = rows.Where(row => row.Snapshot?.Replay?.Before is not null);
         _flags.AddRange(withoutSpool.Select(row => $" --backup {row.Snapshot.Id}"));
-        if (all.Exists(volume => volume.Snapshots is [.., { IsDamaged: true }]))
+        if (all.Exists(volume => volume.Own.Scheduled is [.., { IsDamaged: true }]))
         {
             _flags.Add(" --skip-unreadable");
         }
@@ -108,30 +128,13 @@ internal sealed class LostNodeRemedy
         _effects.AddRange(part.Plan.Warnings);
     }
 
-    private RestoreCandidates CandidatesOf(VolumeRestore row, ProjectRestores part)
-    {
-        var choice = VolumeRestores.ChoiceOf(_view, row, _request.LostNodeId) with
-        {
-            SkipsUnreadable = true,
-            Hint = "--backup ID",
-        };
-        var earlier = EarlierVolumes.Of(_view, row).ConvertAll(Read);
-        return EarlierVolumes.Choose(_view, Read(row.Volume), earlier, _request, part.Plan);
-
-        RestoreCandidates Read(string volume)
-        {
-            var known = KnownSnapshots.Without(_view, _request.LostNodeId, volume, choice.Owners);
-            return ReplacedContent.Skip(_view, new(row, choice with { Volume = volume }, known), _request);
-        }
-    }
-
-    private Remedy Describe()
+    private Remedy? Describe()
     {
         var restored = _rows.FindAll(row => row.Snapshot is not null && !row.IsReadOnly());
         var lost = restored.FindAll(row => row.ChangesNode());
         if (lost.Min(row => (DateTimeOffset?)row.Snapshot.Time.ToDateTimeOffset()) is not { } oldest)
         {
-            return None;
+            return null;
         }
 
         // A task that has failed over has backups of its new copy by now, and the store knows only those.
@@ -144,7 +147,8 @@ internal sealed class LostNodeRemedy
         var commands = _released.Order(StringComparer.Ordinal)
             .Select(volume => $"volume release {CommandWords.Quote(volume)} --node {name}")
             .Append($"backup restore --lost-node {name}{string.Concat(_flags.Distinct())}");
-        return Remedy.Run(Purpose, commands)
+        var backups = _request.Newest ? "the newest backup of each volume" : "its last backups";
+        return Remedy.Run($"restore {backups} on another node", commands)
             .Losing(string.Join(", and ", losses))
             .Noting($"it restores {RestoreRemedies.PlacesOf(restored)}")
             .Noting(lost.Where(row => row.Snapshot.Replay is { Before: null })

@@ -61,17 +61,17 @@ public static partial class EarlierVolumes
         RestoreCandidates own,
         List<RestoreCandidates> earlier,
         StartRestoreRequest wanted,
-        RestorePlan plan)
+        List<string> warnings)
     {
         var row = own.Row;
-        if (earlier.Count == 0 || HasNamed(own))
+        if (earlier.Count == 0 || own.HasNamed(wanted))
         {
             return own;
         }
 
-        if (earlier.Find(HasNamed) is { } named)
+        if (earlier.Find(other => other.HasNamed(wanted)) is { } named)
         {
-            return Take(named, plan);
+            return Take(named, warnings);
         }
 
         var usable = earlier.FindAll(other => LatestOf(other) is not null);
@@ -91,14 +91,14 @@ public static partial class EarlierVolumes
                     $"{row.Title()} has no backup, but earlier anonymous volumes at its path have; {choices}");
             }
 
-            return Take(usable[0], plan);
+            return Take(usable[0], warnings);
         }
 
         var lineage = LatestOf(own)?.Lineage ?? "";
         var wasRestored = lineage.Length > 0 && usable.Exists(other => LatestOf(other)!.Lineage == lineage);
         if (!wasRestored)
         {
-            plan.Warnings.Add(
+            warnings.Add(
                 $"{row.Title()} gets its own backup; for the data of an earlier anonymous volume, {choices}");
         }
 
@@ -107,20 +107,17 @@ public static partial class EarlierVolumes
         BackupSnapshot? LatestOf(RestoreCandidates volume) => volume.Snapshots
             .Where(volume.Choice.MayBeLatest)
             .LastOrDefault(snapshot => snapshot.Time.Seconds <= (wanted.Before?.Seconds ?? long.MaxValue));
-
-        bool HasNamed(RestoreCandidates volume) => wanted.Snapshots.Any(id => RunChoice.IsKnown(id, [volume]));
     }
 
-    private static RestoreCandidates Take(RestoreCandidates earlier, RestorePlan plan)
+    private static RestoreCandidates Take(RestoreCandidates earlier, List<string> warnings)
     {
         var name = earlier.Choice.Volume;
-        earlier.Row.Progress.BackupOf = name;
-        plan.Warnings.Add($"{earlier.Row.Title()} gets a backup of the earlier anonymous volume at its path, {name}");
+        warnings.Add($"{earlier.Row.Title()} gets a backup of the earlier anonymous volume at its path, {name}");
         return earlier;
     }
 
     private static IEnumerable<MountUser> UsersOf(StoreView view, VolumeRestore row) =>
-        VolumeRestores.ClaimsOf(view, row)
+        row.ClaimsIn(view)
             .Select(claim => MountUser.Of(view, claim))
             .Where(user => user is { Mount.Readonly: false, IsGuest: false, Service.Spec.Task.Project: not null });
 

@@ -1,0 +1,104 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Control.Problems;
+using SwarmOrleans.Store;
+using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
+using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
+
+namespace SwarmOrleans.Control.Backups;
+
+/// <summary>The problem of a copy that has what a restore lacks, as on a lost machine that has returned. Pure.</summary>
+internal static class ReturnedCopies
+{
+    // A node is DOWN at most this long after its last write.
+    private static readonly TimeSpan DetectionTime = TimeSpan.FromMinutes(1);
+
+    /// <summary>Null unless the row's volume has such a copy. The remedy that loses the least is the first.</summary>
+    public static Symptom? SymptomOf(StoreView view, VolumeRestore row, DateTimeOffset now)
+    {
+        if (RestoreCopies.NewerOne(view, row) is not { } copy || WasUndone(view, row))
+        {
+            return null;
+        }
+
+        var node = CommandWords.OfNode(view, copy.NodeId);
+        var isBystander = IsBystander(row, copy);
+        var hasReturned =
+            !isBystander && (row.IsRecovery || row.RejoinedNodeId.Length > 0 || row.Progress.IsSourceLost);
+        var unrestored = UnrestoredTimeOf(view, row);
+        var isComplete = hasReturned && unrestored == TimeSpan.Zero && ContentHistory.IsLastCommitOfLostNode(row);
+        var origin = row.Snapshot is null ? "" : $" from the backup of {row.Snapshot.Time.ToDateTimeOffset():u}";
+        var finding = hasReturned ? "has since returned with" : "has a copy with";
+        var cause = $"it was restored{origin}, and {node} {finding} what was written later";
+        var dropped = $"what was written only on {node}";
+        if (isComplete)
+        {
+            cause = $"it was restored with every commit that had arrived, and {node} {finding} its old copy";
+            dropped = $"any commit after {row.Snapshot!.Time.ToDateTimeOffset():u} that had not left {node}";
+        }
+        else if (isBystander && row.Progress.RestoredTime is null)
+        {
+            cause = $"its node was lost, and {node} has an older copy than that node had";
+        }
+
+        var volume = CommandWords.Quote(row.Volume);
+        var purpose = LocalMounts.IsBind(row.Volume) ? $"delete it on {node}, or only forget it" : "delete it";
+        var verb = LocalMounts.IsBind(row.Volume) ? "release" : "rm";
+        var drop = Remedy.Run(purpose, $"volume {verb} {volume} --node {node}").Losing(dropped);
+        var uses = UsesOf(view, row, copy).Select(use => use.Losing("what was written since the restore"));
+        var dropsLess = unrestored < now - (row.Progress is null ? now : ContentHistory.SwapOf(row).ToDateTimeOffset());
+        Remedy[] remedies = dropsLess ? [drop, .. uses] : [.. uses, drop];
+        var severity = hasReturned && !isComplete ? Severity.Warning : Severity.Advice;
+        var symptom = RestoreProblems.SymptomOf(row, ProblemKinds.Restore, severity, cause, remedies);
+        return row.IsRecovery ? symptom : symptom with { Id = $"{ProblemKinds.Restore}/{copy.Id}" };
+    }
+
+    // For how long the copy may have taken writes that the restored content lacks; null if that is not known.
+    private static TimeSpan? UnrestoredTimeOf(StoreView view, VolumeRestore row)
+    {
+        if (row is not { Snapshot.Time: { } restored, Progress: { } progress })
+        {
+            return null;
+        }
+
+        var wasRunning = RestoreFacts.GroupOf(view, row)[0].Plan?.AnsweringNodeIds.Contains(row.SourceNodeId) == true;
+        var end = wasRunning || progress.SourceDownAt is null ? ContentHistory.SwapOf(row) : progress.SourceDownAt;
+        var time = end.ToDateTimeOffset() - restored.ToDateTimeOffset();
+        return ContentHistory.IsLastCommitOfLostNode(row) && !wasRunning && time <= DetectionTime ? TimeSpan.Zero : time;
+    }
+
+    // An undo of only that volume leaves the others, and so loses less than that of the whole restore.
+    private static IEnumerable<Remedy> UsesOf(StoreView view, VolumeRestore row, VolumeCopy copy)
+    {
+        const string Purpose = "use that copy";
+        var isLast = !row.IsRecovery && !view.All<VolumeRestore>()
+            .Any(other => other.Volume == row.Volume && other.Progress?.Sequence > row.Progress?.Sequence);
+        if (isLast && copy.NodeId == row.SourceNodeId)
+        {
+            var whole = RestoreRemedies.Undo(view, Purpose, row.Volume);
+            var alone = RestoreRemedies.Undo(view, Purpose, row.Volume, only: row.Volume);
+            var isLess = alone.IsPossible && RestoreFacts.GroupOf(view, row).Exists(other => StaysBehind(other, row));
+            if (isLess || whole.IsPossible)
+            {
+                return isLess ? [alone, whole] : [whole];
+            }
+        }
+
+        var node = CommandWords.OfNode(view, copy.NodeId);
+        return [Remedy.Run(Purpose, $"volume claim {CommandWords.Quote(row.Volume)} --node {node}")];
+    }
+
+    private static bool StaysBehind(VolumeRestore other, VolumeRestore row) =>
+        !other.IsReadOnly() && !(other.ChangesNode() && other.Progress.UserIds.Any(row.Progress.UserIds.Contains))
+        && other.Id != row.Id;
+
+    // The undo's own row reports the copy that it has left.
+    private static bool WasUndone(StoreView view, VolumeRestore row) => view.All<VolumeRestore>()
+        .Any(other => other is { Stage: Stage.Done, Error: "" } && other.Progress?.UndoesId == row.Id);
+
+    // In the restore of a lost node, a copy that is not that node's.
+    private static bool IsBystander(VolumeRestore row, VolumeCopy copy) =>
+        row is { IsRecovery: false, Bind: null, Progress.IsSourceLost: true }
+        && copy.NodeId != row.SourceNodeId
+        && copy.Identity?.Id != row.FormerCopyOn(row.SourceNodeId)?.Identity?.Id;
+}

@@ -1,0 +1,48 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Databases;
+using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Control.Volumes;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.Backups;
+
+/// <summary>Tells lost volumes from intact ones, and databases from files. Pure.</summary>
+internal static class VolumeKinds
+{
+    /// <summary>Whether the volume's node is lost, or its copy there is missing, recreated or an older one.</summary>
+    public static bool IsLost(StoreView view, VolumeRestore row)
+    {
+        if (row.IsRecovery)
+        {
+            return true;
+        }
+
+        if (row.Progress is not { } progress || progress.BackupOf != row.Volume)
+        {
+            return false;
+        }
+
+        return progress.IsSourceLost
+            || (view.LocalVolumes.Copy(row.HomeNodeId(), row.Volume) is { } copy
+                && !CopyIdentities.Continues(copy.Expected, copy.Identity));
+    }
+
+    public static bool IsDatabase(StoreView view, VolumeRestore row) =>
+        row.ClaimsIn(view).Exists(claim => IsDatabase(view, claim));
+
+    /// <summary>Whether it has the data of a known database server, or is dumped or streamed.</summary>
+    public static bool IsDatabase(StoreView view, VolumeClaim claim)
+    {
+        var id = $"{BackupNames.RepositoryOf(LocalMounts.Normalize(claim.Volume))}/{BackupUnits.OwnerOf(claim)}";
+        return HasAccounts(view, claim)
+            || view.Find<WalStream>(id) is not null
+            || view.Find<BackupRecord>(id)?.LastGood?.Snapshot?.Mode == BackupMode.Command;
+    }
+
+    /// <summary>Whether it has the data of a known database server with users and passwords.</summary>
+    public static bool HasAccounts(StoreView view, VolumeClaim claim) =>
+        MountUser.Of(view, claim) is { Mount: { } mount, Service.Spec.Task.Container: { } container }
+        && DatabaseSpecs.KindOf(container) is { } kind
+        && kind != DatabaseKind.Redis
+        && DatabaseSpecs.DataMountOf(container, kind, container.Mounts)?.Target == mount.Target;
+}
