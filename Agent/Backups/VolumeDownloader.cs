@@ -93,7 +93,7 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
     }
 
     /// <summary>Restores a command's snapshot or point in time, and returns the path of its content.</summary>
-    public async Task<(string Path, string Warning)> WriteAsync(
+    public async Task<StagedContent> WriteAsync(
         BackupCommand command,
         IRepository repository,
         string directory,
@@ -103,12 +103,12 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
         var item = command.Items[0];
         if (item.Snapshot.Replay is null)
         {
-            return (await WriteAsync(item, repository, directory, use, cancellationToken), "");
+            return new StagedContent(await WriteAsync(item, repository, directory, use, cancellationToken));
         }
 
         var replayer = new WalReplayer(Tools!, command, repository, VolumeFiles.RealPath(directory)!);
         var path = await WriteAsync(item.Snapshot.SizeBytes, ReplayAsync, directory, use, cancellationToken);
-        return (path, replayer.Warning);
+        return new StagedContent(path, Warning: replayer.Warning, Fork: replayer.Fork);
 
         async Task<string> ReplayAsync(CancellationToken stop) => Path.Join(directory, await replayer.RunAsync(stop));
     }

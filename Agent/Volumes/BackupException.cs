@@ -13,6 +13,9 @@ internal sealed class BackupException(string message, bool isTransient = false) 
     /// <summary>A retry may succeed.</summary>
     public bool IsTransient { get; } = isTransient;
 
+    /// <summary>Set if a base backup or its WAL is the cause, so that another one may succeed.</summary>
+    public ReplayFault? Fault { get; init; }
+
     /// <summary>Whether an exception belongs into the reply, and is not a bug.</summary>
     public static bool IsExpected(Exception e) =>
         e is BackupException or NodeStreamException or TaskException or IOException or UnauthorizedAccessException;

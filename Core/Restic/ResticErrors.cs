@@ -30,6 +30,12 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
     private static readonly string[] NetworkFailures =
         ["dial ", "connection reset", "connection lost", "sftp session", "ssh command exited", "i/o timeout"];
 
+    private static readonly string[] FullAnswers =
+    [
+        "no space left on device", "quota exceeded", "QuotaExceeded", "storage cap exceeded",
+        "reached its minimum free", "Insufficient Storage",
+    ];
+
     private readonly HashSet<string> _faultyPacks = [];
     private bool _hasTargetFailed;
     private string? _first;
@@ -40,6 +46,7 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
     private string? _retry;
     private string? _last;
     private string? _vanished;
+    private string? _full;
     private volatile bool _isRetryingInVain;
     private volatile bool _isClosed;
 
@@ -72,6 +79,13 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
         if (_isClosed || line.StartsWith('\t') || (line.StartsWith('{') && TryAddJson(line)) || !line.Contains(' '))
         {
             return;
+        }
+
+        // The disk of the cache, or the one that a restore writes to, may be full as well.
+        if (HasAny(line, FullAnswers) && HasAny(line, ["Save(", "unable to create lock", $"{access.Url}/"]))
+        {
+            _full = Array.Find(FullAnswers, answer => Has(line, answer));
+            _isRetryingInVain = true;
         }
 
         IsAboutData |= Has(line, "not found") || HasAny(line, DamageAnswers);
@@ -109,6 +123,11 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
 
     public ResticException ToException(int status)
     {
+        if (_full is not null)
+        {
+            return new ResticException(ResticError.Unreachable, $"the backup target is full (restic: {_full})");
+        }
+
         var cause = _fatal ?? (_isClosed ? _retry ?? _last : _last ?? _retry);
         var file = status == IncompleteStatus ? _file ?? _vanished : _file;
         string?[] parts = [_reason, cause, file, _ssh];

@@ -14,6 +14,7 @@ internal sealed class RestoreAgents(INodeStreams streams) : IRestoreAgents
     {
         using var stream = await streams.OpenAsync(nodeId, BackupNames.RestoreProtocol, cancellationToken);
         await SendAsync(stream, command, cancellationToken);
+        await SpoolRelay.SendAsync(streams, stream, command, cancellationToken);
         var reply = await ReceiveAsync(stream, cancellationToken);
         if (command.Verb != RestoreCommand.Types.Verb.Download || reply.CalculateSize() > 0)
         {

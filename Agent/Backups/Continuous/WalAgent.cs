@@ -40,6 +40,9 @@ internal sealed class WalAgent(
                 case Verb.Receive:
                     await ReceiveAsync(command, stream, cancellationToken);
                     break;
+                case Verb.Export:
+                    await SpoolTransfer.SendAsync(spools, command, stream, cancellationToken);
+                    break;
                 default:
                     await stream.RequestAsync<Empty>(
                         async stop => await stream.SendAsync(await RunAsync(command, stop), stop), cancellationToken);
@@ -63,7 +66,7 @@ internal sealed class WalAgent(
                 await PrepareAsync(command, cancellationToken);
                 return new WalReply();
             case Verb.Inspect:
-                return await spools.UseAsync(command.ChainId, spool => spool.Inspect(), cancellationToken);
+                return await spools.UseAsync(command.ChainId, spool => spool.Compare(command.Fork), cancellationToken);
             case Verb.Fence or Verb.Seal:
                 await TakeTurnAsync(command, async stop => reply = await FenceAsync(command, stop), cancellationToken);
                 return reply;
@@ -180,7 +183,7 @@ internal sealed class WalAgent(
             return await spools.UseAsync(id, spool => spool.Trim(command.Position), cancellationToken);
         }
 
-        var reply = await spools.UseAsync(id, spool => spool.Inspect(), cancellationToken);
+        var reply = await spools.UseAsync(id, spool => spool.InspectForUpload(), cancellationToken);
         if (reply.Span is { Until: not null } span && span.End > span.Start)
         {
             using var files = await spools.DirectoryAsync(id, cancellationToken);

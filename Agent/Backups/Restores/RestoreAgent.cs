@@ -37,6 +37,10 @@ internal sealed class RestoreAgent(
                 var key = command.IsMove ? command.Volume : command.AsideName;
                 await volumes.StageAsync(key, ImportAsync, cancellationToken);
             }
+            else if (SpoolTransfer.PartsOf(command).Count > 0)
+            {
+                await volumes.StageAsync($"spools/{command.AsideName}", ReceiveSpoolsAsync, cancellationToken);
+            }
             else
             {
                 await AnswerAsync(stream, command, imported: null, cancellationToken);
@@ -51,6 +55,17 @@ internal sealed class RestoreAgent(
         catch (BackupException e)
         {
             throw new NodeStreamException(e.Message);
+        }
+
+        async Task ReceiveSpoolsAsync(string staged, CancellationToken stop)
+        {
+            foreach (var (index, part) in SpoolTransfer.PartsOf(command).Index())
+            {
+                part.Directory = Path.Combine(staged, $"{index}");
+                await SpoolTransfer.ReceiveAsync(stream, part.Directory, volumes.Disks, stop);
+            }
+
+            await AnswerAsync(stream, command, imported: null, stop);
         }
 
         // Until the manager has stored the restore, only a staging volume is sure to be cleaned up.
@@ -101,8 +116,17 @@ internal sealed class RestoreAgent(
         return stream.RequestAsync<Empty>(
             stop => volumes.Asides.Gate.RunAsync(command.AsideName, () => ReplyAsync(stop), stop), cancellationToken);
 
-        async Task ReplyAsync(CancellationToken stop) =>
-            await stream.SendAsync(await RunAsync(command, imported, stop), stop);
+        async Task ReplyAsync(CancellationToken stop)
+        {
+            try
+            {
+                await stream.SendAsync(await RunAsync(command, imported, stop), stop);
+            }
+            catch (BackupException e) when (e.Fault is not null && command.ReportsReplayFault)
+            {
+                await stream.SendAsync(new RestoreReply { ReplayFault = e.Fault }, stop);
+            }
+        }
     }
 
     private async Task<RestoreReply> RunAsync(
@@ -134,7 +158,7 @@ internal sealed class RestoreAgent(
                     ? await DownloadAsync(place, command, cancellationToken)
                     : new StagedContent(imported);
                 await place.PutAsideAsync(staged.Path, cancellationToken);
-                swap.Stage(staged.Layout, staged.Warning);
+                swap.Stage(staged.Layout, staged.Warning, staged.Fork);
                 break;
             case Verb.Install:
                 await PrepareLoadAsync(place, swap, command, cancellationToken);

@@ -6,7 +6,7 @@ using SwarmOrleans.Restic;
 namespace SwarmOrleans.Agent.Backups;
 
 /// <summary>A synced file or directory to swap in, and what a dump will fill in it.</summary>
-internal sealed record StagedContent(string Path, DumpLayout? Layout = null, string Warning = "");
+internal sealed record StagedContent(string Path, DumpLayout? Layout = null, string Warning = "", WalFork? Fork = null);
 
 /// <summary>Makes the content of a DOWNLOAD. A dump stays in the download directory.</summary>
 internal sealed class RestoreDownload(
@@ -47,8 +47,9 @@ internal sealed class RestoreDownload(
             await RequireRoomAsync(item.Snapshot.SizeBytes, cancellationToken);
         }
 
-        var (entry, warning) = await downloader.WriteAsync(
+        var written = await downloader.WriteAsync(
             command.Backup, repository, _directory, DiskUse.Restore, cancellationToken);
+        var entry = written.Path;
         if (!Path.Exists(entry) || new FileInfo(entry).LinkTarget is not null)
         {
             throw new BackupException($"snapshot {BackupNames.ShortId(item.Snapshot)} holds no file or directory");
@@ -73,7 +74,7 @@ internal sealed class RestoreDownload(
         }
 
         var layout = command.Layout is null ? null : DumpStaging.Trim(entry, command.Layout);
-        return new StagedContent(entry, layout, warning);
+        return written with { Layout = layout };
     }
 
     private async Task<StagedContent> StageDumpAsync(

@@ -40,7 +40,7 @@ internal sealed class ContentSwap(ISwapPlace place, RestoreCommand command)
     private bool IsAsideNeeded => place.HasAsideData || command.KeepsEmpty;
 
     /// <summary>Makes what is beside the volume the content to restore.</summary>
-    public void Stage(DumpLayout? layout = null, string warning = "") => place.Journal = new SwapJournal
+    public void Stage(DumpLayout? layout = null, string warning = "", WalFork? fork = null) => place.Journal = new()
     {
         OperationId = command.OperationId,
         Sequence = command.Sequence,
@@ -48,6 +48,7 @@ internal sealed class ContentSwap(ISwapPlace place, RestoreCommand command)
         IsNew = place.ContentInode is null,
         Layout = layout,
         Warning = warning,
+        Fork = fork,
     };
 
     /// <summary>Carries out the part of a command that concerns the two contents, and says which is in place.</summary>
@@ -164,6 +165,7 @@ internal sealed class ContentSwap(ISwapPlace place, RestoreCommand command)
         Identity = place.Identity,
         AsidePath = IsStaged && IsAsideNeeded ? place.Aside : "",
         Warning = IsStaged ? place.Journal!.Warning : "",
+        Fork = IsStaged ? place.Journal!.Fork : null,
     };
 
     private NodeStreamException Deleted() => new($"{place.Aside} has been deleted");

@@ -5,6 +5,7 @@ namespace SwarmOrleans.Contracts;
 /// <summary>
 /// The IDs of points in time: wal-BASE-end for all WAL after a base backup, or wal-BASE-MICROSECONDS for the commits
 /// before a Unix time. A client that confirms a plan by its IDs, even an older one, thus gets what it has shown.
+/// A chain that continues the base backup's has its own ID in the place of BASE.
 /// </summary>
 internal static class WalPointIds
 {

@@ -258,6 +258,9 @@ public static class NodeCapabilities
             IsUsedByService = spec => spec.Annotations?.Labels.ContainsKey(BackupNames.ContinuousLabel) == true,
         };
 
+    /// <summary>A chain of WAL can continue another, and a restore reads spools without the target.</summary>
+    public static NodeCapability WalForks { get; } = new("wal-forks", "chains of WAL that continue others");
+
     /// <summary>Managers restore volumes in groups, and the agent sets aside what a restore replaces.</summary>
     public static NodeCapability Restores { get; } = new("reversible-restores", "restores that can be undone");
 
@@ -321,6 +324,7 @@ public static class NodeCapabilities
         BackupPresets,
         DumpContents,
         ContinuousBackups,
+        WalForks,
         BindBackups,
         RouteOptions,
         RouteAuthentication,

@@ -16,6 +16,15 @@ public static class WalFacts
     public static BackupRecord? RecordOf(StoreView view, WalStream row) =>
         view.Find<BackupRecord>(BackupNames.WalPrefix + row.Id);
 
+    /// <summary>Whether a restore or an undo has left a chain. A part of it may still have been restored.</summary>
+    public static bool HasDiscarded(this WalStream row, string chainId) =>
+        row.History?.DiscardedChainIds.Contains(chainId) == true;
+
+    /// <summary>Whether a node and all managers know chains that continue others.</summary>
+    public static bool KnowsForks(StoreView view, string nodeId) =>
+        NodeCapabilities.WalForks.IsSupportedBy(view.Find<Node>(nodeId))
+        && ManagerCapabilities.AllSupport(view, NodeCapabilities.WalForks);
+
     /// <summary>The images that a replay may need, as specs of their services.</summary>
     internal static IEnumerable<ServiceSpec> KeptSpecs(StoreView view) =>
         from row in view.All<WalStream>()

@@ -63,10 +63,17 @@ internal sealed class ReceiverChoice(
         try
         {
             await archive.AddAccessAsync(command, target, stream, cancellationToken);
-            await repositories.Turns.RunAsync(
-                stream.Repository(),
-                () => repositories.PrepareAsync(target, stream.Repository(), command.Item.Password, cancellationToken),
-                cancellationToken);
+
+            // A repository with a range exists, and its turn may be taken by a long upload.
+            if (stream.Ranges.Count == 0)
+            {
+                var name = stream.Repository();
+                await repositories.Turns.RunAsync(
+                    name,
+                    () => repositories.PrepareAsync(target, name, command.Item.Password, cancellationToken),
+                    cancellationToken);
+            }
+
             await agents.RunAsync(nodeId, command, cancellationToken);
             return null;
         }

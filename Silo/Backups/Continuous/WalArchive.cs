@@ -17,6 +17,7 @@ internal sealed class WalArchive(
     {
         var began = time.GetUtcNow();
         var baseId = WalUploads.LastBaseIdOf(row.View, row.Value);
+        var run = WalWitness.RunOf(row.Value);
         var errors = new List<string>();
         await NotingAsync(errors, "", async () =>
         {
@@ -40,6 +41,7 @@ internal sealed class WalArchive(
         {
             next.ArchivedAt = began.ToTimestamp();
             next.ArchivedBaseId = baseId;
+            next.ArchivedRun = run;
             next.ArchiveError = string.Join("; ", errors.Distinct());
         }
     }
@@ -91,10 +93,18 @@ internal sealed class WalArchive(
         var stream = row.Value;
         var lastBase = WalFacts.RecordOf(row.View, stream)?.LastGood?.Snapshot;
         var uploads = new List<(WalChain Chain, WalReply Spool)>();
-        foreach (var chain in ReachableOf(row).Where(chain => !chain.IsAbandoned))
+        var witness = await ReadAsync(target, stream, cancellationToken);
+        foreach (var listed in ReachableOf(row).Where(chain => !chain.IsAbandoned))
         {
-            await NotingAsync(errors, $"{row.View.NodeName(chain.NodeId)}: ", async () =>
+            await NotingAsync(errors, $"{row.View.NodeName(listed.NodeId)}: ", async () =>
             {
+                var chain = await CompareAsync(row, listed, witness, cancellationToken);
+                if (chain.IsAbandoned)
+                {
+                    await DropAsync(row, chain, cancellationToken);
+                    return;
+                }
+
                 if (chain.HasEnded)
                 {
                     var seal = WalCommands.Spool(row.View, chain, Verb.Seal);
@@ -110,8 +120,7 @@ internal sealed class WalArchive(
             });
         }
 
-        var snapshots = await repositories.ListAsync(target, stream.Repository(), cancellationToken);
-        var catalog = new WalCatalog(snapshots.Where(snapshot => snapshot.Owner == stream.Owner));
+        var catalog = uploads.Count == 0 ? witness : await ReadAsync(target, stream, cancellationToken);
         var expired = WalUploads.Expired(row.View, row.Value, catalog, time.GetUtcNow());
         var isLast = expired.Count == catalog.Snapshots.Count && expired.Count > 0;
         catalog.Snapshots.RemoveAll(expired.Contains);
@@ -138,6 +147,26 @@ internal sealed class WalArchive(
                 WalUploads.Note(next, catalog, lastBase, uploads.Select(upload => upload.Spool), time.GetUtcNow());
             }
         }
+    }
+
+    private async Task<WalCatalog> ReadAsync(BackupTarget target, WalStream stream, CancellationToken cancellationToken)
+    {
+        var snapshots = await repositories.ListAsync(target, stream.Repository(), cancellationToken);
+        return new WalCatalog(snapshots.Where(snapshot => snapshot.Owner == stream.Owner));
+    }
+
+    // Returns the chain as it is stored after its spool has been compared with the target.
+    private async Task<WalChain> CompareAsync(
+        WalRow row, WalChain chain, WalCatalog catalog, CancellationToken cancellationToken)
+    {
+        var command = WalCommands.Spool(row.View, chain, Verb.Inspect);
+        command.Fork = WalWitness.ForkAt(catalog.LastUploadOf(chain.Id));
+        var spool = await agents.RunAsync(chain.NodeId, command, cancellationToken);
+        var lastBase = WalFacts.RecordOf(row.View, row.Value)?.LastGood?.Snapshot;
+        await row.ChangeAsync(Judge, cancellationToken);
+        return row.Value.Chains.FirstOrDefault(other => other.Id == chain.Id) ?? chain;
+
+        void Judge(WalStream next) => WalWitness.Judge(next, catalog, spool, lastBase, time.GetUtcNow());
     }
 
     private async Task ForgetAsync(

@@ -70,40 +70,82 @@ internal sealed class WalRestores(
         return await CompleteAsync(stream.Volume, point, cancellationToken);
     }
 
-    /// <summary>Gives a point the snapshots with its WAL. What only the spool has is uploaded first.</summary>
+    /// <summary>Gives a point the snapshots with its WAL. What only a spool has is uploaded first.</summary>
     public async Task<BackupSnapshot> CompleteAsync(
         string volume, BackupSnapshot point, CancellationToken cancellationToken)
     {
-        if (point.Replay is not { End: > 0 } replay)
+        if (point.Replay is not { End: > 0 })
+        {
+            return point;
+        }
+
+        var parts = await FindPartsAsync(volume, point, point.Replay.NeedsUpload, cancellationToken);
+        var spooled = parts.Where(part => part.SnapshotId.Length == 0).Select(part => part.ChainId).ToList();
+        if (spooled.Count == 0)
+        {
+            return With(point, parts);
+        }
+
+        var target = BackupWrites.TargetIn(store.Current);
+        foreach (var stream in ReplayRules.StreamsOf(store.Current, volume))
+        {
+            foreach (var chain in stream.Chains.Where(chain => spooled.Contains(chain.Id)))
+            {
+                await repositories.Turns.RunAsync(
+                    stream.Repository(),
+                    () => archive.UploadAsync(target, stream, chain, cancellationToken),
+                    cancellationToken);
+            }
+        }
+
+        return With(point, await FindPartsAsync(volume, point, readsSpools: false, cancellationToken));
+    }
+
+    /// <summary>The same for a restore on a node, which reads the spools themselves if it can (BAK-104).</summary>
+    public async Task<BackupSnapshot> CompleteAsync(
+        string volume, BackupSnapshot point, string nodeId, CancellationToken cancellationToken)
+    {
+        if (point.Replay is not { End: > 0 })
         {
             return point;
         }
 
         var view = store.Current;
-        foreach (var stream in replay.NeedsUpload ? ReplayRules.StreamsOf(view, volume) : [])
-        {
-            await repositories.Turns.RunAsync(stream.Repository(), () => UploadAsync(stream), cancellationToken);
-        }
-
-        var cover = (await ReadAsync(volume, cancellationToken)).CoverOf(replay.Base);
-        var count = cover.FindIndex(part => part.Wal.End >= replay.End) + 1;
-        if (count == 0)
+        if (!WalFacts.KnowsForks(view, nodeId) && point.Wal.ChainId != point.Replay.Base.Wal.ChainId)
         {
             throw UseCaseException.Precondition(
-                "the target lacks a part of its WAL; repeat the command to see the last reachable point");
+                $"this WAL continues an earlier chain; upgrade swarmd on {view.NodeName(nodeId)} and the managers");
         }
 
+        var parts = await FindPartsAsync(volume, point, point.Replay.NeedsUpload, cancellationToken);
+        var senders = parts.Where(part => part.SnapshotId.Length == 0).Select(part => part.NodeId).ToList();
+        return senders.Count == 0 || senders.Append(nodeId).All(id => WalFacts.KnowsForks(view, id))
+            ? With(point, parts)
+            : await CompleteAsync(volume, point, cancellationToken);
+    }
+
+    private static BackupSnapshot With(BackupSnapshot point, List<WalPart> parts)
+    {
         var complete = point.Clone();
-        complete.Replay.WalIds.AddRange(cover.Take(count).Select(part => part.Id));
+        complete.Replay.Parts.AddRange(parts);
+        complete.Replay.WalIds.AddRange(parts.Select(part => part.SnapshotId).Where(id => id.Length > 0));
         return complete;
+    }
 
-        async Task UploadAsync(WalStream stream)
+    private async Task<List<WalPart>> FindPartsAsync(
+        string volume, BackupSnapshot point, bool readsSpools, CancellationToken cancellationToken)
+    {
+        var streams = ReplayRules.StreamsOf(store.Current, volume);
+        var spools = await ReadSpoolsAsync(readsSpools ? streams : [], [], awaited: null, cancellationToken);
+        var uploads = await ReadAsync(volume, cancellationToken);
+        var parts = new WalPoints(store.Current, streams, uploads, spools).PartsOf(point);
+        if (parts.Count == 0)
         {
-            if (stream.Chains.FirstOrDefault(chain => chain.Id == point.Wal.ChainId) is { } chain)
-            {
-                await archive.UploadAsync(BackupWrites.TargetIn(view), stream, chain, cancellationToken);
-            }
+            throw UseCaseException.Precondition(
+                "a part of its WAL cannot be reached; repeat the command to see the last reachable point");
         }
+
+        return parts;
     }
 
     private async Task<WalCatalog> ReadAsync(string volume, CancellationToken cancellationToken)

@@ -103,6 +103,7 @@ internal sealed class WalSession(
             Password = described.Password,
             Image = WalCommands.ImageOf(row.View, row.Value.Service, described.Server),
             Position = spool.Span is null ? described.Position : 0,
+            Fork = spool.Span is null ? WalChains.ParentOf(row.View, row.Value, chain.NodeId, described) : null,
         };
         await agents.RelayAsync(
             task.NodeId,
@@ -178,7 +179,7 @@ internal sealed class WalSession(
             _spool = spool;
             if (spool is not { Seal: "", Span: { } span })
             {
-                await EndAsync(chain, spool.Span is null ? "its spool was lost" : spool.Seal, cancellationToken);
+                await EndAsync(chain, spool.Span is null ? WalChains.LostSpool : spool.Seal, cancellationToken);
                 return;
             }
 
@@ -260,7 +261,11 @@ internal sealed class WalSession(
                 WalChains.NoteLoss(next, chain.Id);
             }
 
-            if (IsOpen(next, chain))
+            if (IsOpen(next, chain) && reason == WalChains.LostSpool)
+            {
+                WalChains.HandOver(next, reason, Now);
+            }
+            else if (IsOpen(next, chain))
             {
                 WalChains.End(next, reason, Now);
             }

@@ -72,6 +72,12 @@ internal sealed class RestoreJobs(
                     $"node {row.TargetNodeName} knows of a later step than the cluster state");
             }
 
+            if (reply.ReplayFault is { } fault)
+            {
+                await WriteAsync((view, now) => RestoreSteps.Failed(view, now, fault, time.GetUtcNow()));
+                return;
+            }
+
             await UpdateAsync(now => RestoreCommands.Answered(now, reply));
         }
 
@@ -111,7 +117,8 @@ internal sealed class RestoreJobs(
             {
                 if (command.Backup is { Items: [{ Snapshot.Replay: not null } point] })
                 {
-                    point.Snapshot = await wal.CompleteAsync(point.Volume, row.Snapshot, cancellationToken);
+                    point.Snapshot = await wal.CompleteAsync(
+                        point.Volume, row.Snapshot, row.TargetNodeId, cancellationToken);
                 }
 
                 return await agents.RunAsync(row.TargetNodeId, command, cancellationToken);

@@ -130,6 +130,22 @@ public sealed class ResticOutputTests
         Assert.Equal(expected, errors.HaveFilesOnlyVanished);
     }
 
+    [Theory]
+    [InlineData("write /mnt/b/state/locks/1a-tmp-7: no space left on device", true)]
+    [InlineData("Save(<lock/1a>) returned error, retrying after 1s: It has reached its minimum free", true)]
+    [InlineData("ignoring error for /d/f: write /var/lib/d/f: no space left on device", false)]
+    public void FullTarget_IsCalledFull_AndNoOtherDiskIs(string line, bool isFull)
+    {
+        var errors = new ResticErrors(new TargetAccess { Url = "/mnt/b" }, ResticCommand.Transfer("backup"));
+        errors.Add(line);
+        errors.Add("unable to create lock in backend");
+
+        var failure = errors.ToException(1);
+
+        Assert.Equal(isFull, failure.Message.StartsWith("the backup target is full", StringComparison.Ordinal));
+        Assert.Equal((isFull, !isFull), (errors.IsRetryingInVain, failure.IsAboutRepository));
+    }
+
     private static ResticErrors ErrorsOf(params string[] lines)
     {
         var access = new TargetAccess { Environment = { ["AWS_SECRET_ACCESS_KEY"] = "hunter2" } };

@@ -2,6 +2,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Problems;
+using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Simulation.Kernel;
 using SwarmOrleans.Tests.Simulation.Restores;
 using SwarmOrleans.Tests.Simulation.Sabotage;
@@ -80,6 +81,16 @@ internal sealed class Database(SimWorld world)
         _states.Add((Head!.CommitTime!.Value, Head));
     }
 
+    /// <summary>Commits, and pauses the clients for the second that this may take to arrive.</summary>
+    public async Task<WalEntry> LastArrivalAsync()
+    {
+        Commit();
+        HasClients = false;
+        await world.PauseAsync(1);
+        HasClients = true;
+        return Head!.LastCommit;
+    }
+
     public void CrashServer()
     {
         var machine = world.Agents[Server].Machine;
@@ -109,6 +120,31 @@ internal sealed class Database(SimWorld world)
         {
             spool.LosePower();
         }
+    }
+
+    /// <summary>Saves the data, the spool and the rows of backups. The result takes them all back.</summary>
+    public Func<Task> TakeMachineSnapshot()
+    {
+        var head = Head!;
+        var row = Row!;
+        var bases = Bases!;
+        var spool = world.Wal.Spools[Chain.Id];
+        var copy = new SimSpool(spool.NodeId) { Last = spool.Last, Files = { Journal = spool.Files.Journal } };
+        foreach (var (name, content) in spool.Files.Kept.Files)
+        {
+            copy.Files.Kept.Files[name] = content;
+        }
+
+        return async () =>
+        {
+            await Operator.LoseAsync(Server);
+            RollBack(head, commits: 1);
+            world.Wal.Spools[row.Chains[^1].Id] = copy;
+            var back = new StoreTransaction()
+                .Update(new WalStream(row) { Meta = Row!.Meta })
+                .Update(new BackupRecord(bases) { Meta = Bases!.Meta });
+            await Shop.Get<ISwarmStore>().CommitAsync(back, CancellationToken.None);
+        };
     }
 
     public void LoseSpool()
@@ -162,7 +198,8 @@ internal sealed class Database(SimWorld world)
     {
         if (Head?.LastCommit is { } last && last != _states[^1].Commit)
         {
-            _states.Add((Now, last));
+            var restored = Row?.History?.RestoredAt?.ToDateTimeOffset().AddTicks(-1);
+            _states.Add((restored > _states[^1].Time ? restored.Value : Now, last));
         }
     }
 

@@ -29,6 +29,12 @@ internal sealed class SimReplays(SimWorld world)
     public IEnumerable<MemorySegments> UploadsOf(string chainId) =>
         Snapshots.Where(s => s.Mode == BackupMode.Wal && s.Wal.ChainId == chainId).Select(s => _uploads[s.Id]);
 
+    public IEnumerable<MemorySegments> Uploads =>
+        Snapshots.Where(snapshot => snapshot.Mode == BackupMode.Wal).Select(snapshot => _uploads[snapshot.Id]);
+
+    /// <summary>Base backups wait while this is set, as those of a large database would.</summary>
+    public bool HoldsBases { get; set; }
+
     /// <summary>The record that some files have at a position; null if no server has written those bytes.</summary>
     public WalEntry? Find(MemorySegments files, ulong start, uint timeline) => Postgres.Entries
         .LastOrDefault(entry => entry.Record.Start == start && MemorySegments.Have([files], entry.Record, timeline));
@@ -47,6 +53,11 @@ internal sealed class SimReplays(SimWorld world)
         var span = command.Items[0].Snapshot.Wal;
         span.Start = Mark().Record.Start;
         await world.LocalVolumes.TravelAsync(nodeId, 2000, cancellationToken);
+        while (HoldsBases)
+        {
+            await world.LocalVolumes.TravelAsync(nodeId, 2000, cancellationToken);
+        }
+
         var last = Mark();
         Postgres.Append(nodeId, WalFormat.Switch);
         span.End = last.Record.End;
@@ -67,7 +78,18 @@ internal sealed class SimReplays(SimWorld world)
     public void Try(BackupSnapshot point) => Trials[point.Replay.Base.Id] =
         world.Saboteur.Does(InjectedBug.TryBaseAlone) ? ContentOf(point.Replay.Base) : Replay(point);
 
-    public WalEntry Replay(BackupSnapshot point)
+    public WalEntry Replay(BackupSnapshot point) => Run(point).Last;
+
+    /// <summary>Replays and promotes. Returns the content, and the fork that the agent reports.</summary>
+    public (int Content, WalFork Fork) Restore(BackupSnapshot point)
+    {
+        var (last, fork) = Run(point);
+        var promoted = Postgres.Promote(last);
+        world.Guard(() => Assert.Equal(promoted.Timeline, fork.Server.Timeline));
+        return (promoted.Id, fork);
+    }
+
+    private (WalEntry Last, WalFork Fork) Run(BackupSnapshot point)
     {
         var replay = point.Replay;
         var first = ContentOf(replay.Base);
@@ -76,15 +98,20 @@ internal sealed class SimReplays(SimWorld world)
             throw new NodeStreamException("the target has no such snapshot");
         }
 
+        var wal = new MemorySegments();
         if (replay.End == 0)
         {
-            return first;
+            foreach (var entry in first.History().TakeWhile(e => e.Record.End > WalFormat.SegmentOf(first.Record.End)))
+            {
+                wal.Put(entry.Record, first.Timeline);
+            }
+
+            return (first, new ReplayRoute(point, new ReplayTarget(null, false)).ForkIn(wal));
         }
 
-        var wal = new MemorySegments();
-        foreach (var (name, content) in replay.WalIds.SelectMany(id => _uploads[id].Files))
+        foreach (var (name, content) in replay.Parts.SelectMany(FilesOf))
         {
-            wal.Files[name] = content;
+            wal.Files[$"{first.Timeline:X8}{name[8..]}"] = content;
         }
 
         if (!MemorySegments.Have([wal], first.Record, first.Timeline))
@@ -100,11 +127,29 @@ internal sealed class SimReplays(SimWorld world)
         try
         {
             var target = ReplayTarget.Find(wal, replay, CancellationToken.None);
-            return target.LastRecord is { } last ? Find(wal, last.Start, first.Timeline)! : first;
+            var last = target.LastRecord is { } record ? Find(wal, record.Start, first.Timeline)! : first;
+            return (last, new ReplayRoute(point, target).ForkIn(wal));
         }
         catch (BackupException e)
         {
             throw new NodeStreamException(e.Message);
         }
+    }
+
+    private IEnumerable<KeyValuePair<string, byte[]>> FilesOf(WalPart part)
+    {
+        if (part.NodeId.Length == 0)
+        {
+            return _uploads[part.SnapshotId].Files;
+        }
+
+        var files = world.Wal.Spools.GetValueOrDefault(part.ChainId)?.Files.Kept.Files;
+        var first = WalFormat.NameOf(part.Timeline, part.Start);
+        if (world.Agents[part.NodeId] is not { IsUp: true, IsIsolated: false } || files?.ContainsKey(first) != true)
+        {
+            throw new NodeStreamException("the spool no longer has that WAL", isTransient: true);
+        }
+
+        return files.Where(file => string.CompareOrdinal(file.Key, first) >= 0);
     }
 }

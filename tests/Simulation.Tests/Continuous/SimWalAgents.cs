@@ -98,7 +98,7 @@ internal sealed class SimWalAgents(SimWorld world) : IWalAgents
                 return reply;
             case Verb.Inspect:
             case Verb.Seal when world.Saboteur.Does(InjectedBug.ForgetSeals):
-                return Use(SpoolOf(nodeId, command), spool => spool.Inspect());
+                return Use(SpoolOf(nodeId, command), spool => spool.Compare(command.Fork));
             case Verb.Fence or Verb.Seal or Verb.Receive:
                 return Fence(SpoolOf(nodeId, command), command);
             default:
@@ -129,7 +129,7 @@ internal sealed class SimWalAgents(SimWorld world) : IWalAgents
 
     private async Task<WalReply> ArchiveAsync(SimSpool spool, WalCommand command)
     {
-        var reply = Use(spool, open => open.Inspect());
+        var reply = Use(spool, open => open.InspectForUpload());
         var files = new Dictionary<string, byte[]>(spool.Files.Kept.Files);
         if (command.Verb == Verb.Drop)
         {
@@ -151,16 +151,16 @@ internal sealed class SimWalAgents(SimWorld world) : IWalAgents
         }
 
         var deleted = files.Where(file => !spool.Files.Kept.Files.ContainsKey(file.Key));
-        world.Guard(() => RequireUploaded(command.ChainId, deleted));
+        world.Guard(() => RequireUploaded(spool, command.ChainId, deleted));
         return reply;
     }
 
-    // WAL without a base backup restores nothing.
-    private void RequireUploaded(string chainId, IEnumerable<KeyValuePair<string, byte[]>> deleted)
+    // WAL restores nothing without a base backup or a chain that it continues.
+    private void RequireUploaded(SimSpool spool, string chainId, IEnumerable<KeyValuePair<string, byte[]>> deleted)
     {
         var chains = world.Observer.Current.All<WalStream>().SelectMany(row => row.Chains);
         var isNeeded = chains.Any(chain => chain.Id == chainId && !chain.IsAbandoned)
-            && Replays.Bases.Any(first => first.Wal.ChainId == chainId);
+            && (spool.Files.Journal?.Span.Parent is not null || Replays.Bases.Any(b => b.Wal.ChainId == chainId));
         foreach (var (name, content) in isNeeded ? deleted : [])
         {
             var copies = Replays.UploadsOf(chainId).Select(upload => upload.Files.GetValueOrDefault(name, []));

@@ -99,7 +99,10 @@ internal sealed class WalAuditor(Database database)
 
     private bool IsStored(WalRange range)
     {
-        var bases = Replays.Bases.Where(first => first.Wal.ChainId == range.ChainId).Reverse().ToList();
+        var spans = Replays.Snapshots.Select(snapshot => snapshot.Wal)
+            .Append(World.Wal.Spools.GetValueOrDefault(range.ChainId)?.Files.Journal?.Span);
+        var hasParent = spans.Any(span => span?.ChainId == range.ChainId && span.Parent is not null);
+        var bases = Replays.Bases.Where(first => hasParent || first.Wal.ChainId == range.ChainId).Reverse().ToList();
         var last = database.StateAt(range.End.ToDateTimeOffset());
         return bases.Exists(first => first.Wal.Until <= range.Start)
             && (last.IsRolledBack || range.End < range.Start || bases.Exists(first => Reaches(first, last, "")));
@@ -108,14 +111,14 @@ internal sealed class WalAuditor(Database database)
     private bool Reaches(BackupSnapshot snapshot, WalEntry commit, string lostNodeId)
     {
         var first = Replays.ContentOf(snapshot);
-        var places = Replays.UploadsOf(snapshot.Wal.ChainId).ToList();
-        if (World.Wal.Spools.TryGetValue(snapshot.Wal.ChainId, out var spool) && spool.NodeId != lostNodeId)
+        var places = Replays.Uploads.Reverse().ToList();
+        foreach (var spool in World.Wal.Spools.Values.Where(spool => spool.NodeId != lostNodeId))
         {
             places.InsertRange(0, [spool.Files.Kept, spool.Files.Incoming]);
         }
 
         var needed = commit.History().TakeWhile(entry => entry != first);
         return first.Includes(commit)
-            || (commit.Includes(first) && needed.All(e => MemorySegments.Have(places, e.Record, first.Timeline)));
+            || (commit.Includes(first) && needed.All(e => MemorySegments.Have(places, e.Record, e.Timeline)));
     }
 }

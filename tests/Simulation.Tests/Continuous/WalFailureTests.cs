@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Tests.Simulation.Guarding;
 using SwarmOrleans.Tests.Unit.Agent.OffsiteBackups;
 using static SwarmOrleans.Tests.Simulation.Continuous.DatabaseOperator;
@@ -32,7 +33,7 @@ public sealed class WalFailureTests
         var old = db.World.Agents[db.Server];
         var chain = db.Chain;
         var spool = db.World.Wal.Spools[chain.Id];
-        var arrived = await LastArrivalAsync(db);
+        var arrived = await db.LastArrivalAsync();
         old.IsIsolated = true;
         await db.World.PauseAsync(60);
 
@@ -51,7 +52,7 @@ public sealed class WalFailureTests
     [Fact]
     public void DeadPrimary_GetsEveryCommit_AsTheRemedyAndTheReplacementSay() => Database.Run(async db =>
     {
-        var arrived = await LastArrivalAsync(db);
+        var arrived = await db.LastArrivalAsync();
         await db.Operator.LoseAsync(db.Server);
 
         var plan = await db.Operator.PlanReplacementAsync(db.Server);
@@ -67,17 +68,26 @@ public sealed class WalFailureTests
     });
 
     [Fact]
-    public void DeadReceiver_IsAProblem_AndIsReplacedAfterTenMinutes() => Database.Run(async db =>
+    public void SilentNode_IsAProblem_SinceItsServerMayTakeCommits() => Database.Run(async db =>
+    {
+        db.World.Agents[db.Server].IsIsolated = true;
+        await db.World.PauseAsync(75);
+
+        var listed = BackupListing.Of(db.Shop.View, db.Now).Backups.Single(backup => backup.Mode == BackupMode.Base);
+        Assert.Equal("interrupted", listed.StreamState);
+        Assert.Contains("may still take commits", Assert.Single(db.Warnings).Cause);
+        Assert.Contains(db.Server, db.Warnings[0].Remedies.First().Text);
+    });
+
+    [Fact]
+    public void DeadReceiver_WhoseSuccessorFindsNoWal_LeavesAGap() => Database.Run(async db =>
     {
         var chain = db.Chain;
         var died = db.Now;
-        await db.Operator.LoseAsync(chain.NodeId);
-        await db.World.PauseAsync(60);
-        Assert.Contains(chain.NodeId, Assert.Single(db.Warnings).Remedies.First().Text);
-
+        db.PowerOff(chain.NodeId);
+        db.Commit(40);
+        db.Postgres.KeptFrom = db.Head!.Record.From;
         await db.UntilStreamingAsync(chain.Id);
-        Assert.InRange((db.Now - died).TotalMinutes, 10, 11);
-        Assert.Empty(db.Warnings);
 
         await db.Shop.ReturnAsync(chain.NodeId);
         await db.Shop.UntilAsync("its spool is uploaded", () => db.World.Wal.Spools.Count == 1);
@@ -85,7 +95,7 @@ public sealed class WalFailureTests
         var end = db.Point!.Ranges[0].End.ToDateTimeOffset();
         Assert.InRange(end, died.AddSeconds(-3), died);
 
-        var inGap = $"backup restore shop --before {died.AddMinutes(5):O}";
+        var inGap = $"backup restore shop --before {died.AddSeconds(5):O}";
         var refusal = await RefusalOfAsync(db.Operator.BeginAsync(inGap));
         Assert.Equal(db.StateAt(end), await db.Operator.RestoreAsync(CommandIn(refusal)));
     });
@@ -123,12 +133,13 @@ public sealed class WalFailureTests
     });
 
     [Fact]
-    public void NewPrimary_ThatDiesBeforeItsBase_LosesWhatStatusHasSaid() => Database.Run(async db =>
+    public void NewPrimary_ThatDiesBeforeItsWalArrives_LosesWhatStatusHasSaid() => Database.Run(async db =>
     {
-        var arrived = await LastArrivalAsync(db);
+        var arrived = await db.LastArrivalAsync();
         var died = db.Now;
         await db.Operator.LoseAsync(db.Server);
-        db.World.OnContainerStart += (_, _) => db.World.Target.IsFailing = true;
+        db.World.Wal.IsStalled = true;
+        db.World.Wal.Replays.HoldsBases = true;
         var third = db.World.Agents.Keys.Except([db.Server, db.Chain.NodeId]).First();
         await db.Shop.RestoreAsync(new StartRestoreRequest { LostNodeId = db.Server, NodeId = third });
         await db.World.PauseAsync(65);
@@ -138,7 +149,6 @@ public sealed class WalFailureTests
         Assert.Contains($"what was written since {stated:u}", Assert.Single(db.Warnings).Cause);
 
         await db.Operator.LoseAsync(third);
-        db.World.Target.IsFailing = false;
         Assert.Equal(arrived, await db.Operator.RestoreAsync(db.Operator.RemedyForLossOf(third).Commands[0]));
     });
 
@@ -218,7 +228,7 @@ public sealed class WalFailureTests
         Assert.True(db.Point!.IsStreaming);
         Assert.Contains("does not reach the backup target", Assert.Single(db.Warnings).Cause);
 
-        var arrived = await LastArrivalAsync(db);
+        var arrived = await db.LastArrivalAsync();
         await db.Operator.LoseAsync(db.Server);
         var command = $"backup restore --lost-node {db.Server}";
         Assert.Contains("the target does not answer", await RefusalOfAsync(db.Operator.BeginAsync(command)));
@@ -273,7 +283,7 @@ public sealed class WalFailureTests
     public void Rollback_BehindABaseThatTheSpoolHasNotReached_EndsTheChain() => Database.Run(async db =>
     {
         var chainId = db.Chain.Id;
-        var arrived = await LastArrivalAsync(db);
+        var arrived = await db.LastArrivalAsync();
         db.World.Wal.IsStalled = true;
         await db.Shop.BackUpAsync();
 
@@ -296,14 +306,4 @@ public sealed class WalFailureTests
 
         Assert.Contains("the target has lost continuous backups", Assert.Single(db.Warnings).Cause);
     });
-
-    // The clients pause for the second that a commit may take to arrive.
-    private static async Task<WalEntry> LastArrivalAsync(Database db)
-    {
-        db.Commit();
-        db.HasClients = false;
-        await db.World.PauseAsync(1);
-        db.HasClients = true;
-        return db.Head!.LastCommit;
-    }
 }

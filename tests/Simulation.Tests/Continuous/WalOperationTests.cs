@@ -59,7 +59,7 @@ public sealed class WalOperationTests
     public void LostNode_TakesTheTimeOrBackupThatIsNamed(string named) => Database.Run(async db =>
     {
         var time = db.Now.AddSeconds(-8);
-        var backup = db.World.Target.SnapshotsIn(named).FirstOrDefault();
+        var backup = db.World.Target.SnapshotsIn(named).Find(snapshot => snapshot.Mode != BackupMode.Wal);
         var expected = backup is null ? db.StateAt(time) : db.World.Wal.Replays.ContentOf(backup).LastCommit;
         await db.Operator.LoseAsync(db.Server);
 
@@ -112,7 +112,7 @@ public sealed class WalOperationTests
     });
 
     [Fact]
-    public void MajorVersion_EndsTheChain_WhoseImageStaysUntilItExpires() => Database.Run(async db =>
+    public void MajorVersion_EndsTheChain_WhoseImageStaysUntilItIsNotNeeded() => Database.Run(async db =>
     {
         var command = $"backup restore shop --before {db.Now.AddSeconds(-5):O}";
         var chainId = db.Chain.Id;
@@ -131,6 +131,9 @@ public sealed class WalOperationTests
 
         db.Skip(TimeSpan.FromDays(8));
         await db.World.PauseAsync(60);
+        Assert.True(new ImageUses(db.Shop.View).Includes("good:1"));
+
+        await db.Shop.UndoAsync();
         db.Skip(TimeSpan.FromHours(1));
         await db.World.PauseAsync(10);
         Assert.False(new ImageUses(db.Shop.View).Includes("good:1"));

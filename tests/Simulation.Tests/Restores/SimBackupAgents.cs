@@ -106,11 +106,11 @@ internal sealed class SimBackupAgents(SimWorld world) : IBackupAgents, IRestoreA
             await world.Target.ReachAsync(stream);
             await Volumes.TravelAsync(nodeId, 1000, stream);
             var snapshot = command.Backup.Items[0].Snapshot;
-            _dumps[command.AsideName] = snapshot.Replay is null
-                ? world.Target.Contents[snapshot.Id]
-                : world.Wal.Postgres.Promote(world.Wal.Replays.Replay(snapshot)).Id;
+            (_dumps[command.AsideName], var fork) = snapshot.Replay is null
+                ? (world.Target.Contents[snapshot.Id], null)
+                : world.Wal.Replays.Restore(snapshot);
             Volumes.Content[(nodeId, command.AsideName)] = command.LoadsDump ? 0 : _dumps[command.AsideName];
-            swap.Stage();
+            swap.Stage(fork: fork);
         }
         else if (command.Verb == Verb.Load && !swap.IsOutdated)
         {

@@ -15,6 +15,9 @@ internal sealed class SimTarget(SimWorld world) : IRepositories, IClusterUploads
 
     public bool IsFailing { get; set; }
 
+    /// <summary>It can be read, but takes no upload.</summary>
+    public bool IsFull { get; set; }
+
     /// <summary>By snapshot ID.</summary>
     public Dictionary<string, int> Contents { get; } = [];
 
@@ -83,6 +86,11 @@ internal sealed class SimTarget(SimWorld world) : IRepositories, IClusterUploads
             CancellationToken cancellationToken)
         {
             await target.ReachAsync(cancellationToken);
+            if (target.IsFull)
+            {
+                throw new ResticException(ResticError.Unreachable, "the backup target is full");
+            }
+
             var time = new Timestamp { Seconds = snapshot.Time.Seconds };
             var list = snapshot.Mode == BackupMode.Wal ? _complete : _incomplete;
             list.Add(new BackupSnapshot(snapshot) { Id = target.NewId(), Time = time, SizeBytes = 1 << 30 });

@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Agent.Volumes;
 using SwarmOrleans.Contracts;
 
@@ -69,8 +70,11 @@ internal sealed record ReplayTarget(WalRecord? LastRecord, bool NeedsLibraries)
     private static BackupException Missing(WalReplay replay, ulong position, DateTimeOffset? lastCommit)
     {
         var reachable = PointOf(replay, lastCommit);
+        var error = $"the WAL is missing or damaged at {WalLayout.Format(position)}";
         return new BackupException(
-            $"the WAL is missing or damaged at {WalLayout.Format(position)}; the last reachable point is {reachable}, "
-            + "which --backup and --from-backup accept");
+            $"{error}; the last reachable point is {reachable}, which --backup and --from-backup accept")
+        {
+            Fault = new ReplayFault { Error = error, Reachable = lastCommit?.ToTimestamp() ?? replay.Base.Time },
+        };
     }
 }

@@ -3,6 +3,7 @@ using System.Text;
 using SwarmOrleans.Agent.Linux;
 using SwarmOrleans.Agent.Volumes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Disks;
 using SwarmOrleans.Restic;
 
 namespace SwarmOrleans.Agent.Backups;
@@ -23,6 +24,9 @@ internal sealed class WalReplayer(PostgresTools tools, BackupCommand command, IR
     /// <summary>After the run: what is wrong with the content; empty for nothing.</summary>
     public string Warning { get; private set; } = "";
 
+    /// <summary>After the run: where the content's WAL continues the WAL that was replayed.</summary>
+    public WalFork? Fork { get; private set; }
+
     private WalReplay Replay => _point.Replay;
 
     private WalSpan Base => Replay.Base.Wal;
@@ -42,23 +46,36 @@ internal sealed class WalReplayer(PostgresTools tools, BackupCommand command, IR
 
         var log = RequireDirectory(Path.Combine(data, "pg_wal"));
         using var own = new SegmentDirectory(log);
-        if (target is not null)
-        {
-            AddWal(own, log, target);
-        }
-
+        var hasWal = target is not null;
         target ??= ReplayTarget.Find(own, Replay, cancellationToken);
+        var route = new ReplayRoute(_point, target);
+        Fork = hasWal ? AddWal(own, log, target, route) : route.ForkIn(own);
         await VolumeFiles.RemoveAsync(_wal, cancellationToken);
         await RunToolAsync("chown", ["-R", "-h", $"--reference={data}", "--", data], Stream.Null, cancellationToken);
-        await RunServerAsync(image, data, target, cancellationToken);
+        try
+        {
+            await RunServerAsync(image, data, target, route, cancellationToken);
+        }
+        catch (BackupException e) when (IsFaultOfBackup(e, target))
+        {
+            throw Fault(e.Message);
+        }
+
         return Name;
     }
+
+    private static BackupException Fault(string error) => new(error) { Fault = new ReplayFault { Error = error } };
+
+    // Every base backup would meet a full disk, or the DROP DATABASE whose error names an earlier point.
+    private static bool IsFaultOfBackup(BackupException error, ReplayTarget target) =>
+        !DiskFullException.IsCauseOf(error)
+        && (target.EarlierPoint.Length == 0 || !error.Message.Contains(target.EarlierPoint, StringComparison.Ordinal));
 
     private static string RequireDirectory(string path)
     {
         if (!Directory.Exists(path) || VolumeFiles.RealPath(path) != path)
         {
-            throw new BackupException($"the backup has no directory {Path.GetFileName(path)}");
+            throw Fault($"the backup has no directory {Path.GetFileName(path)}");
         }
 
         return path;
@@ -99,7 +116,14 @@ internal sealed class WalReplayer(PostgresTools tools, BackupCommand command, IR
         var (status, error) = await tool.Exit.WaitAsync(cancellationToken);
         if (status != 0 || error is not null)
         {
-            throw new IOException($"cannot unpack the base backup: {error ?? $"{program} exited with {status}"}");
+            var cause = error ?? $"{program} exited with {status}";
+            var failure = new IOException($"cannot unpack the base backup: {cause}");
+            if (DiskFullException.IsCauseOf(failure))
+            {
+                throw failure;
+            }
+
+            throw Fault(failure.Message);
         }
     }
 
@@ -133,7 +157,7 @@ internal sealed class WalReplayer(PostgresTools tools, BackupCommand command, IR
         // Only in an empty directory does tar follow no link that leads outside.
         if (VolumeFiles.HasData(RequireDirectory(data)))
         {
-            throw new BackupException("the backup has other files in the place of the data directory");
+            throw Fault("the backup has other files in the place of the data directory");
         }
 
         string[] arguments =
@@ -148,7 +172,7 @@ internal sealed class WalReplayer(PostgresTools tools, BackupCommand command, IR
             cancellationToken);
     }
 
-    // Null for the base backup alone. A later snapshot has more of the segment that two of them share.
+    // Null for the base backup alone. A later part has more of the segment that two of them share, or its sequel.
     private async Task<ReplayTarget?> DownloadWalAsync(CancellationToken cancellationToken)
     {
         if (Replay.End == 0)
@@ -157,12 +181,27 @@ internal sealed class WalReplayer(PostgresTools tools, BackupCommand command, IR
         }
 
         Directory.CreateDirectory(_wal);
-        foreach (var id in Replay.WalIds)
+        var layout = new WalLayout(Base.Server);
+        var parts = Replay.Parts.Count > 0 ? Replay.Parts : Replay.WalIds.Select(id => new WalPart { SnapshotId = id });
+        foreach (var part in parts)
         {
-            var part = RequireDirectory(await repository.RestoreAsync(id, $"{_wal}-part", cancellationToken));
-            foreach (var file in new DirectoryInfo(part).GetFiles().Where(file => WalLayout.IsSegmentName(file.Name)))
+            var isSpool = part.NodeId.Length > 0;
+            var source = isSpool
+                ? part.Directory
+                : RequireDirectory(await repository.RestoreAsync(part.SnapshotId, $"{_wal}-part", cancellationToken));
+            foreach (var file in new DirectoryInfo(source).GetFiles().Where(file => WalLayout.IsSegmentName(file.Name)))
             {
-                file.MoveTo(Path.Combine(_wal, file.Name), overwrite: true);
+                // After a full disk, the next attempt needs the spool's files again.
+                var path = Path.Combine(_wal, layout.NameOf(layout.StartOf(file.Name)));
+                File.Delete(path);
+                if (isSpool)
+                {
+                    file.CopyTo(path);
+                }
+                else
+                {
+                    file.MoveTo(path);
+                }
             }
         }
 
@@ -170,31 +209,57 @@ internal sealed class WalReplayer(PostgresTools tools, BackupCommand command, IR
         return ReplayTarget.Find(wal, Replay, cancellationToken);
     }
 
-    private void AddWal(SegmentDirectory own, string log, ReplayTarget target)
+    private WalFork AddWal(SegmentDirectory own, string log, ReplayTarget target, ReplayRoute route)
     {
         var layout = new WalLayout(Base.Server);
         using var wal = new SegmentDirectory(_wal);
         if (!layout.AreEqual(own, wal, Base.Start, Base.End))
         {
-            throw new BackupException($"the WAL does not continue base backup {BackupNames.ShortId(Replay.Base)}");
+            throw Fault($"the WAL does not continue base backup {BackupNames.ShortId(Replay.Base)}");
         }
 
         // The reader has found each of these to be a regular file.
+        var fork = route.ForkIn(wal);
         for (var at = layout.SegmentOf(Base.Start); at < target.LastRecord?.End; at += layout.SegmentBytes)
         {
-            var path = Path.Combine(log, layout.NameOf(at));
+            var path = Path.Combine(log, route.NameOf(at));
             File.Move(Path.Combine(_wal, layout.NameOf(at)), path, overwrite: true);
             using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
+
+            // PostgreSQL reads ahead, and would refuse the pages of a timeline after its target.
+            RandomAccess.SetLength(file, (long)Math.Min(layout.SegmentBytes, route.End - at));
             RandomAccess.SetLength(file, (long)layout.SegmentBytes);
             File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
+
+        if (route.History() is { Length: > 0 } history)
+        {
+            var path = Path.Combine(log, $"{route.Timeline:X8}.history");
+            File.Delete(path);
+            File.WriteAllText(path, history);
+        }
+
+        return fork;
     }
 
-    private Task RunServerAsync(string image, string data, ReplayTarget target, CancellationToken cancellationToken)
+    private Task RunServerAsync(
+        string image, string data, ReplayTarget target, ReplayRoute route, CancellationToken cancellationToken)
     {
         var server = _point.Wal.Server;
-        var libraries = $"shared_preload_libraries={(target.NeedsLibraries ? server.Libraries : "")}";
-        var settings = server.Settings.Append(libraries).Append(target.Setting).Select(setting => $"--{setting}");
+        List<string> added =
+        [
+            $"shared_preload_libraries={(target.NeedsLibraries ? server.Libraries : "")}",
+            target.Setting,
+
+            // The next chain begins with the fork's segment, which the last checkpoint must not remove.
+            $"wal_keep_size={(server.SegmentBytes >> 20) * 2}MB",
+        ];
+        if (route.Timeline != Base.Server.Timeline)
+        {
+            added.Add($"recovery_target_timeline={route.Timeline}");
+        }
+
+        var settings = server.Settings.Concat(added).Select(setting => $"--{setting}");
         string[] line = ["/bin/sh", "-ec", command.Command, "sh", server.Programs, PostgresTools.Mounted, .. settings];
         var key = $"replay-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(directory)), 0, 8)}";
         var run = new ToolRun(key, "the replay", image, line)

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Numerics;
+using System.Security.Cryptography;
+using Google.Protobuf;
 using SwarmOrleans.Agent.Volumes;
 using SwarmOrleans.Contracts;
 
@@ -25,7 +27,11 @@ internal sealed class WalLayout
         _timeline = server.Timeline;
         PageBytes = server.PageBytes;
         SegmentBytes = server.SegmentBytes;
+        AbandonFlag = server.Major >= 19 ? 4 : 8;
     }
+
+    /// <summary>The page flag XLP_FIRST_IS_OVERWRITE_CONTRECORD.</summary>
+    public int AbandonFlag { get; }
 
     public ulong PageBytes { get; }
 
@@ -52,7 +58,10 @@ internal sealed class WalLayout
 
     public long OffsetOf(ulong position) => (long)(position % SegmentBytes);
 
-    public string NameOf(ulong position) => $"{_timeline:X8}{position >> 32:X8}{(uint)position / SegmentBytes:X8}";
+    public string NameOf(ulong position) => NameOf(position, _timeline);
+
+    public string NameOf(ulong position, uint timeline) =>
+        $"{timeline:X8}{position >> 32:X8}{(uint)position / SegmentBytes:X8}";
 
     public ulong StartOf(string name) =>
         (Convert.ToUInt64(name[8..16], 16) << 32) + (Convert.ToUInt64(name[16..], 16) * SegmentBytes);
@@ -82,6 +91,19 @@ internal sealed class WalLayout
         }
 
         return true;
+    }
+
+    public ByteString DigestOf(ISegments segments, ulong start, ulong end)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var buffer = new byte[ChunkBytes];
+        foreach (var (name, offset, length) in ChunksOf(start, end))
+        {
+            segments.Read(name, offset, buffer.AsSpan(0, length));
+            hash.AppendData(buffer, 0, length);
+        }
+
+        return ByteString.CopyFrom(hash.GetHashAndReset());
     }
 
     private IEnumerable<(string Name, long Offset, int Length)> ChunksOf(ulong start, ulong end)

@@ -11,7 +11,6 @@ namespace SwarmOrleans.Agent.Backups;
 internal sealed class WalReader(ISegments segments, WalLayout layout, ulong position, ulong previous = 0)
 {
     private const int ContinuesRecord = 1;
-    private const int AbandonsRecord = 8;
     private const int ShortPageHeader = 24;
     private const int LongPageHeader = 40;
     private const int ChecksumOffset = 20;
@@ -46,7 +45,7 @@ internal sealed class WalReader(ISegments segments, WalLayout layout, ulong posi
             }
 
             // After a crash, the server leaves the beginning of a record where it is.
-            if (_at != _pageStart || (Flags & AbandonsRecord) == 0)
+            if (_at != _pageStart || (Flags & layout.AbandonFlag) == 0)
             {
                 break;
             }
@@ -54,6 +53,12 @@ internal sealed class WalReader(ISegments segments, WalLayout layout, ulong posi
 
         return null;
     }
+
+    /// <summary>After the end: the page on which the reader has stopped.</summary>
+    public ulong LastPage() => _at - (_at % layout.PageBytes);
+
+    /// <summary>After the end: whether a later page has arrived, so that the reader has lacked no bytes.</summary>
+    public bool HasLaterPage() => new WalReader(segments, layout, LastPage() + layout.PageBytes).LoadPage();
 
     private static ulong Align(ulong position) => (position + 7) & ~7UL;
 

@@ -1,6 +1,6 @@
 namespace SwarmOrleans.Agent.Backups;
 
-/// <summary>What backups need to know of a WAL record. The format is the same from PostgreSQL 13 to 18.</summary>
+/// <summary>What backups need to know of a WAL record. The format is the same from PostgreSQL 13 to 19.</summary>
 internal readonly record struct WalRecord(ulong Start, ulong End)
 {
     public const int HeaderBytes = 24;

@@ -15,6 +15,9 @@ internal sealed class WalSpool(ISpoolFiles files)
     private SpoolJournal _journal = files.Journal ?? new SpoolJournal();
     private ulong _reached;
 
+    // The page on which the last pass has stopped although later ones had arrived; 0 for none.
+    private ulong _stuckAt;
+
     private WalSpan Span => _journal.Span;
 
     private WalLayout Layout => new(Span.Server);
@@ -35,7 +38,16 @@ internal sealed class WalSpool(ISpoolFiles files)
             return new WalReply();
         }
 
+        var wasStuckAt = _stuckAt;
         Absorb();
+
+        // A power cut can leave a hole in what an earlier receiver wrote, so only a connected one counts.
+        if (flushed is not null && _stuckAt > 0 && _stuckAt == wasStuckAt && _journal.Seal.Length == 0)
+        {
+            _journal.Seal = $"the server's WAL cannot be read after {WalLayout.Format(Span.End)}";
+            Save();
+        }
+
         var isConfirmed = _journal is { HasJoined: true, Seal: "" } && _reached >= flushed?.Position;
         if (isConfirmed)
         {
@@ -55,6 +67,30 @@ internal sealed class WalSpool(ISpoolFiles files)
         return new WalReply { Span = span, Seal = _journal.Seal, IsConfirmed = isConfirmed };
     }
 
+    /// <summary>What it has now, with the digest by which a later chain can continue an upload.</summary>
+    public WalReply InspectForUpload()
+    {
+        var reply = Inspect();
+        if (reply.Span is { Until: not null } span && span.End > span.Start)
+        {
+            span.Digest = Layout.DigestOf(files.Kept, Math.Max(LastSegment, span.Start), span.End);
+        }
+
+        return reply;
+    }
+
+    /// <summary>What it has now, and whether that differs from the bytes of a fork.</summary>
+    public WalReply Compare(WalFork? fork)
+    {
+        var reply = Inspect();
+        if (fork is not null && reply.Span is { } span && span.Start <= fork.Start && fork.Position <= span.End)
+        {
+            reply.HasOtherBytes = !Repeats(files.Kept, fork);
+        }
+
+        return reply;
+    }
+
     /// <summary>Serves FENCE, SEAL and the start of RECEIVE, once the earlier receiver has stopped.</summary>
     public WalReply Fence(WalCommand command)
     {
@@ -72,9 +108,11 @@ internal sealed class WalSpool(ISpoolFiles files)
 
         if (_journal.Span is null)
         {
-            var start = new WalLayout(command.Server).SegmentOf(command.Position);
+            var origin = command.Fork?.Position ?? command.Position;
+            var start = command.Fork?.Start ?? new WalLayout(command.Server).SegmentOf(origin);
             var span = new WalSpan { ChainId = command.ChainId, Start = start, End = start, Server = command.Server };
-            _journal = new SpoolJournal { Span = span, Next = start, Origin = command.Position };
+            span.Parent = command.Fork;
+            _journal = new SpoolJournal { Span = span, Next = start, Origin = origin };
         }
 
         Absorb();
@@ -88,6 +126,7 @@ internal sealed class WalSpool(ISpoolFiles files)
             files.ResetIncoming(Layout.NameOf(LastSegment));
             _journal.HasJoined = false;
             _reached = 0;
+            _stuckAt = 0;
             Span.Server = command.Server;
         }
 
@@ -121,19 +160,24 @@ internal sealed class WalSpool(ISpoolFiles files)
     // A server that was rolled back keeps its system identifier and timeline, and writes other WAL at the same places.
     private bool TryJoin()
     {
+        var fork = Span.LastRecord == 0 ? Span.Parent : null;
+        var end = fork?.Position ?? Span.End;
         var reader = new WalReader(files.Incoming, Layout, LastSegment);
         var hasMore = true;
-        while (hasMore && reader.Reached < Span.End)
+        while (hasMore && reader.Reached < end)
         {
             hasMore = reader.Read() is not null;
         }
 
-        if (reader.Reached < Span.End)
+        if (reader.Reached < end)
         {
+            NoteStop(reader);
             return false;
         }
 
-        _journal.HasJoined = Layout.AreEqual(files.Kept, files.Incoming, LastSegment, Span.End);
+        _journal.HasJoined = fork is null
+            ? Layout.AreEqual(files.Kept, files.Incoming, LastSegment, end)
+            : Repeats(files.Incoming, fork);
         _journal.Seal = _journal.HasJoined ? "" : "the server's WAL differs from what it had sent before";
         Save();
         return _journal.HasJoined;
@@ -180,8 +224,14 @@ internal sealed class WalSpool(ISpoolFiles files)
         }
 
         _reached = reader.Reached;
+        NoteStop(reader);
         return _journal.Next - first >= PassBytes;
     }
+
+    private void NoteStop(WalReader reader) => _stuckAt = reader.HasLaterPage() ? reader.LastPage() : 0;
+
+    private bool Repeats(ISegments segments, WalFork fork) =>
+        Layout.DigestOf(segments, fork.Start, fork.Position) == fork.Digest;
 
     private void Extend(Timestamp time)
     {

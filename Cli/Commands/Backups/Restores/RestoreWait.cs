@@ -36,6 +36,7 @@ internal sealed class RestoreWait(GlobalOptions globals, ParseResult result)
         }
 
         Report(rows);
+        await new ProtectionWait(rows, TimeProvider.System).RunAsync(globals, result, cancellationToken);
     }
 
     /// <summary>The same for a restore that the manager has returned as an operation.</summary>
@@ -46,6 +47,7 @@ internal sealed class RestoreWait(GlobalOptions globals, ParseResult result)
         operation.Phase = Phase.Done;
         globals.WriteResult(result, operation, $"Completed the {operation.Title}.");
         Report(rows);
+        await new ProtectionWait(rows, TimeProvider.System).RunAsync(globals, result, cancellationToken);
     }
 
     /// <summary>Waits until a cancelled restore has put back what it can.</summary>

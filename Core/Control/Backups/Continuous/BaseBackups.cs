@@ -43,7 +43,8 @@ public static class BaseBackups
     {
         if (!LacksStream(view, unit))
         {
-            return false;
+            // After a rollback, the base backup would join the WAL of another history.
+            return StreamOf(view, unit) is { } connected && WalWitness.IsAwaited(connected);
         }
 
         var isStarting = StreamOf(view, unit) is { Error: "" } row && WalSources.TaskOf(view, row) is not null;

@@ -22,22 +22,63 @@ public sealed class WalCatalog(IEnumerable<BackupSnapshot> snapshots)
     public static bool IsLater(WalSpan span, WalSpan other) =>
         span.End > other.End || (span.End == other.End && span.Until?.CompareTo(other.Until) > 0);
 
-    /// <summary>The fewest uploads with the unbroken WAL after a base backup; none unless they pass its end.</summary>
-    public List<BackupSnapshot> CoverOf(BackupSnapshot first)
+    /// <summary>The forks that lead to a chain, oldest first.</summary>
+    public List<WalFork> ForksOf(string chainId)
     {
-        var parts = PartsOf(first.Wal.ChainId).ToList();
-        var cover = new List<BackupSnapshot>();
-        var reach = new WalSpan { End = first.Wal.Start };
-        while (parts.Where(Continues).MaxBy(part => (part.Wal.End, part.Wal.Until, part.Time)) is { } next)
+        var forks = new List<WalFork>();
+        while (ParentOf(chainId) is { } fork && !forks.Contains(fork))
         {
-            cover.Add(next);
-            reach = next.Wal;
+            forks.Insert(0, fork);
+            chainId = fork.ChainId;
         }
 
-        return reach.End >= first.Wal.End ? cover : [];
-
-        bool Continues(BackupSnapshot part) => part.Wal.Start <= reach.End && IsLater(part.Wal, reach);
+        return forks;
     }
+
+    /// <summary>A chain's intact base backups, and those that other chains had before it left them.</summary>
+    public List<BackupSnapshot> BasesOf(string chainId)
+    {
+        var forks = ForksOf(chainId);
+        return Bases.FindAll(first => first.Wal.ChainId == chainId || forks.Exists(fork => Precedes(first, fork)));
+    }
+
+    /// <summary>The fewest uploads with the unbroken WAL after a base backup; none unless they pass its end.</summary>
+    public List<BackupSnapshot> CoverOf(BackupSnapshot first) => CoverOf(first, first.Wal.ChainId);
+
+    /// <summary>The same up to the end of a chain, which may continue that of the base backup.</summary>
+    public List<BackupSnapshot> CoverOf(BackupSnapshot first, string chainId)
+    {
+        var forks = ForksOf(chainId).SkipWhile(fork => !Precedes(first, fork)).ToList();
+        if (forks.Count == 0 && chainId != first.Wal.ChainId)
+        {
+            return [];
+        }
+
+        var cover = new List<BackupSnapshot>();
+        var start = first.Wal.Start;
+        var needed = first.Wal.End;
+        foreach (var fork in forks)
+        {
+            var parts = Follow(fork.ChainId, start);
+            var count = parts.FindIndex(part => part.Wal.End >= fork.Position) + 1;
+            if (count == 0)
+            {
+                return [];
+            }
+
+            cover.AddRange(parts.Take(count));
+            start = fork.Start;
+            needed = fork.Position;
+        }
+
+        var own = Follow(chainId, start);
+        return own is [.., var last] && last.Wal.End >= needed ? [.. cover, .. own] : [];
+    }
+
+    /// <summary>The upload that reaches furthest; null if a chain has none.</summary>
+    public WalSpan? LastUploadOf(string chainId) => Snapshots
+        .Where(part => part.Mode == BackupMode.Wal && part.Wal.ChainId == chainId)
+        .MaxBy(part => (part.Wal.End, part.Time))?.Wal;
 
     /// <summary>Whether an intact upload has all of this WAL.</summary>
     public bool Includes(WalSpan span) =>
@@ -47,7 +88,7 @@ public sealed class WalCatalog(IEnumerable<BackupSnapshot> snapshots)
     /// <param name="failedIds">Base backups whose replay has failed. Earlier ones of a chain share that WAL.</param>
     public List<WalRange> Ranges(params IReadOnlyCollection<string> failedIds)
     {
-        var ranges = new List<WalRange>();
+        var ranges = InheritedRanges().Where(range => !failedIds.Contains(range.BaseId)).ToList();
         foreach (var first in Bases)
         {
             if (failedIds.Contains(first.Id))
@@ -62,10 +103,11 @@ public sealed class WalCatalog(IEnumerable<BackupSnapshot> snapshots)
             }
 
             var range = RangeOf(first, last.Wal);
-            if (ranges is [.., var earlier] && earlier.ChainId == range.ChainId && earlier.End >= range.Start)
+            if (ranges.FindLast(other => other.ChainId == range.ChainId) is { } earlier && earlier.End >= range.Start)
             {
                 earlier.End = range.End;
                 earlier.BaseId = first.Id;
+                earlier.IsInherited = false;
             }
             else
             {
@@ -73,37 +115,68 @@ public sealed class WalCatalog(IEnumerable<BackupSnapshot> snapshots)
             }
         }
 
-        return ranges;
+        return [.. ranges.OrderBy(range => range.Start)];
     }
 
     /// <summary>Whether a range lacks the base backup for a time that has not expired.</summary>
     public bool HasLost(WalRange range, DateTimeOffset now)
     {
         var start = new[] { range.Start.ToDateTimeOffset(), now - Window }.Max();
-        var own = Snapshots.Where(first => first.Mode == BackupMode.Base && first.Wal.ChainId == range.ChainId);
+        var chainIds = ForksOf(range.ChainId).Select(fork => fork.ChainId).Append(range.ChainId).ToList();
+        var own = Snapshots.Where(first => first.Mode == BackupMode.Base && chainIds.Contains(first.Wal.ChainId));
         return start < range.End.ToDateTimeOffset() && own.All(first => first.Wal.Until.ToDateTimeOffset() > start);
     }
 
     /// <summary>Those that no time of the last seven days needs (BAK-95).</summary>
     /// <param name="lastBaseId">The base backup that stays however old it is; may be empty.</param>
     /// <param name="now">The time.</param>
-    public List<BackupSnapshot> Expired(string lastBaseId, DateTimeOffset now)
+    /// <param name="needed">The forks that stay reachable however old they are.</param>
+    public List<BackupSnapshot> Expired(string lastBaseId, DateTimeOffset now, params IEnumerable<WalFork> needed)
     {
+        // By chain that stays: a position that must remain reachable from a base backup.
+        var kept = new Dictionary<string, ulong>();
+        foreach (var snapshot in Snapshots.Where(snapshot => !IsOld(snapshot) || snapshot.Id == lastBaseId))
+        {
+            Keep(snapshot.Wal.ChainId, ulong.MaxValue);
+        }
+
+        foreach (var fork in needed)
+        {
+            Keep(fork.ChainId, fork.Position);
+        }
+
         var expired = new List<BackupSnapshot>();
         foreach (var chain in Snapshots.GroupBy(snapshot => snapshot.Wal.ChainId))
         {
-            if (chain.All(snapshot => IsOld(snapshot) && snapshot.Id != lastBaseId))
+            if (!kept.ContainsKey(chain.Key))
             {
                 expired.AddRange(chain);
                 continue;
             }
 
-            var floor = Bases.FindLast(first => first.Wal.ChainId == chain.Key && IsOld(first))?.Wal.Start ?? 0;
+            var floor = OldBaseOf(chain.Key)?.Wal.Start ?? 0;
             expired.AddRange(chain.Where(s => s.Mode == BackupMode.Base && s.Wal.Start < floor));
             expired.AddRange(chain.Where(s => s.Mode == BackupMode.Wal && IsNeedless(s, floor)));
         }
 
         return expired;
+
+        void Keep(string chainId, ulong position)
+        {
+            if (kept.TryGetValue(chainId, out var known) && known <= position)
+            {
+                return;
+            }
+
+            kept[chainId] = position;
+            if (OldBaseOf(chainId) is null && ParentOf(chainId) is { } parent)
+            {
+                Keep(parent.ChainId, parent.Position);
+            }
+        }
+
+        BackupSnapshot? OldBaseOf(string chainId) =>
+            Bases.FindLast(first => first.Wal.ChainId == chainId && first.Wal.End <= kept[chainId] && IsOld(first));
 
         // The clock of the server's machine may be wrong.
         bool IsOld(BackupSnapshot snapshot) =>
@@ -127,6 +200,50 @@ public sealed class WalCatalog(IEnumerable<BackupSnapshot> snapshots)
         Lineage = first.Lineage,
         BaseId = first.Id,
     };
+
+    /// <summary>The range that a chain has by continuing another range, before it has a base backup.</summary>
+    internal static WalRange RangeAfter(WalRange parent, WalSpan reach) => new(parent)
+    {
+        Start = reach.Parent.Since,
+        End = reach.Until,
+        ChainId = reach.ChainId,
+        IsInherited = true,
+    };
+
+    private static bool Precedes(BackupSnapshot first, WalFork fork) =>
+        first.Wal.ChainId == fork.ChainId && first.Wal.End <= fork.Position;
+
+    private WalFork? ParentOf(string chainId) =>
+        Snapshots.Find(snapshot => snapshot.Wal.ChainId == chainId && snapshot.Wal.Parent is not null)?.Wal.Parent;
+
+    private IEnumerable<WalRange> InheritedRanges()
+    {
+        foreach (var id in Snapshots.Where(s => s.Wal.Parent is not null).Select(s => s.Wal.ChainId).Distinct())
+        {
+            if (BasesOf(id).FindLast(first => first.Wal.ChainId != id && CoverOf(first, id).Count > 0) is { } first)
+            {
+                var reach = CoverOf(first, id)[^1].Wal;
+                yield return RangeAfter(RangeOf(first, reach), reach);
+            }
+        }
+    }
+
+    // A spool has no ID, and adds only what no upload has.
+    private List<BackupSnapshot> Follow(string chainId, ulong start)
+    {
+        var parts = PartsOf(chainId).ToList();
+        var cover = new List<BackupSnapshot>();
+        var reach = new WalSpan { End = start };
+        while (parts.Where(Continues).MaxBy(p => (p.Id.Length > 0, p.Wal.End, p.Wal.Until, p.Time)) is { } next)
+        {
+            cover.Add(next);
+            reach = next.Wal;
+        }
+
+        return cover;
+
+        bool Continues(BackupSnapshot part) => part.Wal.Start <= reach.End && IsLater(part.Wal, reach);
+    }
 
     private IEnumerable<BackupSnapshot> PartsOf(string chainId) =>
         Snapshots.Where(part => part is { Mode: BackupMode.Wal, IsDamaged: false } && part.Wal.ChainId == chainId);

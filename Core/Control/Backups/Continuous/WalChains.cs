@@ -9,6 +9,9 @@ namespace SwarmOrleans.Control.Backups;
 /// <summary>When a chain begins and ends (BAK-92). It changes rows that are about to be stored. Pure.</summary>
 public static class WalChains
 {
+    /// <summary>The one break that says nothing against the server's WAL.</summary>
+    public const string LostSpool = "its spool was lost";
+
     /// <summary>Why a server cannot continue a chain; null if it may, once its bytes have been compared.</summary>
     /// <param name="chain">As it is stored.</param>
     /// <param name="spool">The reply to its FENCE.</param>
@@ -28,7 +31,7 @@ public static class WalChains
 
         if ((spool.Span?.End ?? 0) < chain.Received?.End)
         {
-            return "its spool was lost";
+            return LostSpool;
         }
 
         if (spool.Span is not { Server: var former } span)
@@ -37,16 +40,9 @@ public static class WalChains
         }
 
         var server = described.Server;
-        var isSameCluster = server.SystemId == former.SystemId && server.Major == former.Major
-            && server.SegmentBytes == former.SegmentBytes && server.DataPath == former.DataPath;
-        if (!isSameCluster || server.Timeline != former.Timeline)
+        if (DifferenceOf(former, server) is { } difference)
         {
-            return "the server has another data directory or timeline";
-        }
-
-        if (server.Owner != former.Owner || server.Architecture != former.Architecture)
-        {
-            return "the server runs as another user, or on another architecture";
+            return difference;
         }
 
         if (described.Position < span.End)
@@ -65,20 +61,42 @@ public static class WalChains
         return described.OldestPosition > needed ? "the server has removed WAL before it was received" : null;
     }
 
+    /// <summary>What a new spool on a node continues, if its bytes agree; null for nothing (BAK-100).</summary>
+    public static WalFork? ParentOf(StoreView view, WalStream row, string nodeId, WalReply described)
+    {
+        if (row.History?.Tip is not { } tip || !WalFacts.KnowsForks(view, nodeId))
+        {
+            return null;
+        }
+
+        var hasWal = described.OldestPosition <= tip.Start && described.Position >= tip.Position;
+        return hasWal && DifferenceOf(tip.Server, described.Server) is null ? new WalFork(tip) { Server = null } : null;
+    }
+
     /// <summary>Makes a node the receiver. On another node, that is a new chain.</summary>
     public static void Assign(StoreView view, WalStream row, string nodeId, string id, DateTimeOffset now)
     {
         if (row.OpenChain()?.NodeId != nodeId)
         {
-            End(row, $"the receiver has moved to {view.NodeName(nodeId)}", now);
+            HandOver(row, $"the receiver has moved to {view.NodeName(nodeId)}", now);
             var chain = new WalChain { Id = id, NodeId = nodeId, Version = view.Version };
             chain.CreatedAt = now.ToTimestamp();
             row.Chains.Add(chain);
         }
     }
 
-    /// <summary>Ends the open chain, if there is one.</summary>
+    /// <summary>Ends the open chain, if there is one, so that the next one cannot continue it.</summary>
     public static void End(WalStream row, string reason, DateTimeOffset now)
+    {
+        if (row.OpenChain() is not null)
+        {
+            row.History?.Tip = null;
+            HandOver(row, reason, now);
+        }
+    }
+
+    /// <summary>Ends the open chain, if there is one. The next one may continue it from its last upload.</summary>
+    public static void HandOver(WalStream row, string reason, DateTimeOffset now)
     {
         if (row.OpenChain() is { } chain)
         {
@@ -128,6 +146,7 @@ public static class WalChains
         {
             var row = new WalStream(stored) { State = State.Disconnected, ArchivedAt = null, ArchiveError = "" };
             row.LostRange = null;
+            row.History = null;
             row.Ranges.Clear();
             row.Images.Clear();
             foreach (var chain in row.Chains)
@@ -138,5 +157,18 @@ public static class WalChains
 
             transaction.Update(row);
         }
+    }
+
+    private static string? DifferenceOf(PostgresServer former, PostgresServer server)
+    {
+        var isSameCluster = server.SystemId == former.SystemId && server.Major == former.Major
+            && server.SegmentBytes == former.SegmentBytes && server.DataPath == former.DataPath;
+        if (!isSameCluster || server.Timeline != former.Timeline)
+        {
+            return "the server has another data directory or timeline";
+        }
+
+        var runsAlike = server.Owner == former.Owner && server.Architecture == former.Architecture;
+        return runsAlike ? null : "the server runs as another user, or on another architecture";
     }
 }

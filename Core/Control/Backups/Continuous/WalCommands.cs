@@ -68,6 +68,7 @@ public static class WalCommands
     {
         var row = view.Find<WalStream>($"{BackupNames.RepositoryOf(volume)}/{point.Owner}");
         var image = ImageOf(view, row?.Service ?? "", point.Wal.Server);
-        return new BackupCommand { Command = ReplayScript, Image = image };
+        var script = $"role={DumpPreset.Quote(point.Wal.Server.Role)}\n{ReplayScript}";
+        return new BackupCommand { Command = script, Image = image };
     }
 }

@@ -21,6 +21,8 @@ public sealed class WalPoints(
         where spool.Span?.Until is not null
         select new BackupSnapshot { Mode = BackupMode.Wal, Wal = spool.Span, Time = spool.Span.Until }));
 
+    private readonly List<ReplayFault> _faults = ReplayFaults.In(view);
+
     /// <summary>The volume's scheduled backups, oldest first.</summary>
     public IReadOnlyList<BackupSnapshot> Scheduled { get; init; } = [];
 
@@ -29,6 +31,14 @@ public sealed class WalPoints(
 
     /// <summary>Missing WAL is only a warning.</summary>
     public bool AcceptsGaps { get; init; }
+
+    // Those that the target, a spool or the cluster state knows to have had WAL.
+    private List<string> ChainIds => field ??=
+    [
+        .. _all.Snapshots.Select(snapshot => snapshot.Wal.ChainId)
+            .Union(streams.SelectMany(row => row.Ranges).Select(range => range.ChainId))
+            .Union(streams.SelectMany(row => row.Chains).Where(c => c.Received?.Until is not null).Select(c => c.Id)),
+    ];
 
     /// <summary>Whether an ID asks for all WAL that has arrived.</summary>
     public static bool IsEnd(string id) => WalPointIds.Parse(id) is { Before: null };
@@ -45,35 +55,43 @@ public sealed class WalPoints(
             return _all.Bases.Where(s => s.Id.StartsWith(id, StringComparison.OrdinalIgnoreCase)).Select(Alone);
         }
 
-        if (_all.Bases.Find(s => s.Id.StartsWith(baseId, StringComparison.Ordinal)) is not { } first)
+        var first = _all.Bases.Find(s => s.Id.StartsWith(baseId, StringComparison.Ordinal));
+        var chainId = first?.Wal.ChainId ?? ChainIds.Find(other => other.StartsWith(baseId, StringComparison.Ordinal));
+        if (chainId is null)
         {
             return [];
         }
 
-        var point = before is { } time ? At(first, time.ToTimestamp()) : EndOf(first.Wal.ChainId);
+        var point = before?.ToTimestamp() switch
+        {
+            null => EndOf(chainId),
+            { } time when first is not null => Exact([first], time),
+            { } time => At(chainId, time),
+        };
         return point is null ? [] : [new BackupSnapshot(point) { Id = id }];
     }
 
-    /// <summary>The end of each chain.</summary>
-    public IEnumerable<BackupSnapshot> Newest()
-    {
-        var stored = streams.SelectMany(row => row.Ranges).Select(range => range.ChainId);
-        return stored.Union(_all.Bases.Select(first => first.Wal.ChainId)).Select(EndOf).OfType<BackupSnapshot>();
-    }
+    /// <summary>For each copy of the volume, the end of its history. That is never what a restore has left.</summary>
+    public IEnumerable<BackupSnapshot> Newest() => ChainIds
+        .Where(id => !streams.Exists(row => row.HasDiscarded(id)))
+        .Select(EndOf)
+        .Concat(streams.Select(RestoredPointOf))
+        .OfType<BackupSnapshot>()
+        .GroupBy(point => (point.Owner, point.Lineage))
+        .Select(copy => copy.MaxBy(point => (point.Time, point.Replay.Obstacle.Length == 0))!);
 
     /// <summary>For each stream that had begun by then, the point with exactly the earlier commits.</summary>
     public IEnumerable<BackupSnapshot> Before(Timestamp time)
     {
         foreach (var row in streams)
         {
-            var earlier = _all.Bases.FindAll(first => first.Owner == row.Owner && first.Wal.Until <= time);
-            if (earlier.Select(first => At(first, time)).LastOrDefault(point => point is not null) is { } exact)
+            if (Exact(_all.Bases.FindAll(b => b.Owner == row.Owner && b.Wal.Until <= time), time) is { } exact)
             {
                 yield return exact;
                 continue;
             }
 
-            var reachable = earlier.Select(first => Pinned(Reach(first))).MaxBy(point => point.Time);
+            var reachable = LastBefore(row, time);
             var lineage = reachable?.Lineage ?? row.Ranges.LastOrDefault(range => range.Start <= time)?.Lineage;
             var isExpected = WalFacts.RecordOf(view, row) is not null || row.Ranges.Any(range => range.End >= time);
             var isAfterEnd = row is { EndReason.Length: > 0, EndedAt: { } end }
@@ -91,35 +109,157 @@ public sealed class WalPoints(
         }
     }
 
-    /// <summary>A base backup with all WAL that follows it without a gap.</summary>
-    public BackupSnapshot Reach(BackupSnapshot first) =>
-        _all.CoverOf(first) is [.., var last] ? PointOf(first, last.Wal, before: null) : Alone(first);
+    /// <summary>A base backup with all WAL of its chain that follows it without a gap.</summary>
+    public BackupSnapshot Reach(BackupSnapshot first) => Reach(first, first.Wal.ChainId) ?? Alone(first);
+
+    /// <summary>The uploads and spools with the WAL of a point, oldest first; none if a part is missing.</summary>
+    public List<WalPart> PartsOf(BackupSnapshot point)
+    {
+        var first = point.Replay.Base;
+        var cover = _all.CoverOf(first, point.Wal.ChainId);
+        var count = cover.FindIndex(part => part.Wal.ChainId == point.Wal.ChainId && part.Wal.End >= point.Replay.End);
+        var parts = new List<WalPart>();
+        var reach = new WalSpan { ChainId = first.Wal.ChainId, End = first.Wal.Start };
+        foreach (var part in cover.Take(count + 1))
+        {
+            var span = part.Wal;
+            var chain = streams.SelectMany(row => row.Chains).FirstOrDefault(other => other.Id == span.ChainId);
+            parts.Add(new WalPart
+            {
+                SnapshotId = part.Id,
+                NodeId = part.Id.Length > 0 ? "" : chain?.NodeId ?? "",
+                Start = span.ChainId == reach.ChainId ? reach.End : span.Parent.Start,
+                ChainId = span.ChainId,
+                Timeline = span.Server.Timeline,
+                Parent = span.ChainId == first.Wal.ChainId ? null : span.Parent,
+            });
+            reach = span;
+        }
+
+        return parts;
+    }
 
     // The same data under an ID that asks for no more.
     private static BackupSnapshot Pinned(BackupSnapshot point)
     {
-        if (point.Replay.End == 0)
+        if (point.Replay.End == 0 || point.Replay.Before is not null)
         {
             return point;
         }
 
         var pinned = point.Clone();
         pinned.Replay.Before = point.Wal.Until;
-        pinned.Id = WalPointIds.Of(point.Replay.Base.Id, point.Wal.Until.ToDateTimeOffset());
+        pinned.Id = IdOf(point.Replay.Base, point.Wal.ChainId, point.Wal.Until);
         return pinned;
     }
 
-    private BackupSnapshot? At(BackupSnapshot first, Timestamp time)
+    // Several chains can continue that of one base backup.
+    private static string IdOf(BackupSnapshot first, string chainId, Timestamp? before) =>
+        WalPointIds.Of(chainId == first.Wal.ChainId ? first.Id : chainId, before?.ToDateTimeOffset());
+
+    private WalFork? ParentOf(string chainId) => _all.ForksOf(chainId).LastOrDefault()
+        ?? streams.SelectMany(row => row.Chains).FirstOrDefault(chain => chain.Id == chainId)?.Received?.Parent;
+
+    private List<BackupSnapshot> BasesOf(string chainId) => _all.BasesOf(chainId)
+        .FindAll(first => !_faults.Exists(fault => fault.BaseId == first.Id && fault.Reachable is null));
+
+    // A chain that continues another is the database's history only from its own beginning.
+    private BackupSnapshot? Exact(List<BackupSnapshot> bases, Timestamp time)
     {
-        var part = _all.CoverOf(first).Find(part => part.Wal.Until >= time && part.Wal.End >= first.Wal.End);
-        var uploaded = uploads.CoverOf(first).Find(part => part.Wal.Until >= time && part.Wal.End >= first.Wal.End);
-        return (uploaded ?? part) is { } enough ? PointOf(first, enough.Wal, time) : null;
+        var own = bases.Select(first => At(first, first.Wal.ChainId, time));
+        var continued =
+            from chainId in ChainIds
+            where ParentOf(chainId) is { } fork && fork.Since <= time
+            from first in bases
+            select At(first, chainId, time);
+        return own.LastOrDefault(point => point is not null) ?? continued.LastOrDefault(point => point is not null);
+    }
+
+    // The last reachable point of the history that the database had at a time.
+    private BackupSnapshot? LastBefore(WalStream row, Timestamp time)
+    {
+        var isSinceRestore = row.History?.RestoredAt?.CompareTo(time) <= 0;
+        var points = ChainIds
+            .Where(id => !(isSinceRestore && row.HasDiscarded(id)) && !(ParentOf(id)?.Since.CompareTo(time) > 0))
+            .Select(id => UpTo(id, time));
+        if (isSinceRestore && row.History!.Restored is { } restored)
+        {
+            points = points.Append(UpTo(restored.ChainId, restored.End));
+        }
+
+        return points.Where(point => point?.Owner == row.Owner).MaxBy(point => point!.Time);
+    }
+
+    private BackupSnapshot? RestoredPointOf(WalStream row)
+    {
+        if (row.History?.Restored is not { } restored)
+        {
+            return null;
+        }
+
+        var point = UpTo(restored.ChainId, restored.End);
+        var gap = $"its backups up to {restored.End.ToDateTimeOffset():u} are missing or damaged";
+        var isWhole = point is null || (point.Replay.Before ?? point.Wal.Until) >= restored.End;
+        return isWhole ? point : Blocked(row, restored.Lineage, restored.End, gap, point);
+    }
+
+    // A chain's state at a time, or else the last reachable one before it, which may be in a chain that it continues.
+    private BackupSnapshot? UpTo(string chainId, Timestamp time)
+    {
+        List<(string ChainId, Timestamp Time)> places = [(chainId, time)];
+        if (ParentOf(chainId) is { } parent)
+        {
+            var forks = _all.ForksOf(parent.ChainId).Append(parent);
+            places.AddRange(forks.Select(fork => (fork.ChainId, fork.Until < time ? fork.Until : time)));
+        }
+
+        var points =
+            from place in places
+            from first in BasesOf(place.ChainId)
+            where first.Wal.Until <= place.Time
+            select At(first, place.ChainId, place.Time) ?? Reach(first, place.ChainId);
+        return points.OfType<BackupSnapshot>().Select(Pinned).MaxBy(point => (point.Time, point.Replay.Base.Time));
+    }
+
+    private BackupSnapshot? At(string chainId, Timestamp time) => BasesOf(chainId)
+        .Where(first => first.Wal.Until <= time)
+        .Select(first => At(first, chainId, time))
+        .LastOrDefault(point => point is not null);
+
+    private BackupSnapshot? At(BackupSnapshot first, string chainId, Timestamp time)
+    {
+        if (_faults.Exists(fault => fault.BaseId == first.Id && time.CompareTo(fault.Reachable) > 0))
+        {
+            return null;
+        }
+
+        var needed = Math.Max(first.Wal.End, ParentOf(chainId)?.Position ?? 0);
+        var enough = _all.CoverOf(first, chainId)
+            .Find(part => part.Wal.ChainId == chainId && part.Wal.Until >= time && part.Wal.End >= needed);
+        return enough is null ? null : PointOf(first, enough.Wal, time);
+    }
+
+    // Null if the base backup is another chain's, and its WAL does not lead to this one.
+    private BackupSnapshot? Reach(BackupSnapshot first, string chainId)
+    {
+        if (_all.CoverOf(first, chainId) is not [.., var last])
+        {
+            return chainId == first.Wal.ChainId ? Alone(first) : null;
+        }
+
+        var limit = _faults.Where(fault => fault.BaseId == first.Id).Min(fault => fault.Reachable);
+        if (limit is null)
+        {
+            return PointOf(first, last.Wal, before: null);
+        }
+
+        return limit < first.Wal.Until ? Alone(first) : PointOf(first, last.Wal, limit);
     }
 
     private BackupSnapshot PointOf(BackupSnapshot first, WalSpan reach, Timestamp? before)
     {
         var point = Alone(first);
-        point.Id = WalPointIds.Of(first.Id, before?.ToDateTimeOffset());
+        point.Id = IdOf(first, reach.ChainId, before);
         point.Mode = BackupMode.Wal;
         point.Run = "";
         point.Time = before ?? reach.Until;
@@ -127,7 +267,7 @@ public sealed class WalPoints(
         point.SizeBytes += (long)(reach.End - first.Wal.End);
         point.Replay.End = reach.End;
         point.Replay.Before = before;
-        point.Replay.NeedsUpload = (uploads.CoverOf(first).LastOrDefault()?.Wal.End ?? 0) < reach.End;
+        point.Replay.NeedsUpload = (uploads.CoverOf(first, reach.ChainId).LastOrDefault()?.Wal.End ?? 0) < reach.End;
         return point;
     }
 
@@ -144,22 +284,30 @@ public sealed class WalPoints(
 
     private BackupSnapshot? EndOf(string chainId)
     {
-        var bases = _all.Bases.FindAll(first => first.Wal.ChainId == chainId);
-        var point = bases.Select(Reach).MaxBy(reach => (reach.Wal.End, reach.Replay.Base.Wal.End));
-        var row = streams.Find(row => row.Owner == point?.Owner || row.Ranges.Any(r => r.ChainId == chainId));
+        var point = BasesOf(chainId)
+            .Select(first => Reach(first, chainId))
+            .OfType<BackupSnapshot>()
+            .MaxBy(reach => (reach.Replay.Before ?? reach.Wal.Until, reach.Wal.End, reach.Replay.Base.Wal.End));
+        var reachable = point is null ? null : Pinned(point);
+        if (point is null && ParentOf(chainId) is { } fork)
+        {
+            reachable = UpTo(fork.ChainId, fork.Until);
+        }
+
+        var row = streams.Find(row => row.Owner == reachable?.Owner || row.Ranges.Any(r => r.ChainId == chainId));
         if (row is null || GapOf(row, chainId, point) is not var (gap, until))
         {
             return point;
         }
 
-        var lineage = point?.Lineage ?? row.Ranges.Last(range => range.ChainId == chainId).Lineage;
-        return Blocked(row, lineage, until, gap, point is null ? null : Pinned(point));
+        var lineage = reachable?.Lineage ?? row.Ranges.Last(range => range.ChainId == chainId).Lineage;
+        return Blocked(row, lineage, until, gap, reachable);
     }
 
     // What the chain is known to have had after a point, and until when.
     private (string Gap, Timestamp Until)? GapOf(WalStream row, string chainId, BackupSnapshot? point)
     {
-        var chain = row.Chains.FirstOrDefault(c => c.Id == chainId && c.NodeId != LostNodeId);
+        var chain = row.Chains.FirstOrDefault(c => c.Id == chainId && c.NodeId != LostNodeId && !c.IsAbandoned);
         var spans = _all.Snapshots.Where(s => s.Mode == BackupMode.Wal).Select(s => s.Wal).Append(chain?.Received)
             .Where(span => span?.ChainId == chainId && span.Until is not null)
             .ToList();

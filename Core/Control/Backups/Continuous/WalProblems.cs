@@ -32,15 +32,16 @@ internal static class WalProblems
         var loss = WalStatus.RecoveryPointOf(view, volume, now).Time is { } time
             ? $"the loss of its machine would cost what was written since {time.ToDateTimeOffset():u}"
             : "the loss of its machine would cost all its data";
-        if (WalSources.TaskOf(view, row) is not null && !WalStatus.IsStreaming(view, row, now))
+        if (WalSources.MayRun(view, row) && !WalStatus.IsStreaming(view, row, now))
         {
-            var receiver = view.Find<Node>(chain?.NodeId ?? "");
-            var remedy = receiver is not null && !view.IsConnected(receiver.Id)
-                ? MachineRemedies.Start(view, receiver)
+            var silent = WalSources.SilentNodeOf(view, row);
+            var peer = silent ?? view.Find<Node>(chain?.NodeId ?? "");
+            var remedy = peer is not null && !view.IsConnected(peer.Id)
+                ? MachineRemedies.Start(view, peer)
                 : Remedy.Manual("remove the cause, if it has one; the stream then goes on by itself");
             var symptom = Warning($"its WAL is not streaming, so {loss}: {WalStatus.CauseOf(view, row, now)}", remedy);
             var since = row.BehindSince ?? (row.State == WalStream.Types.State.Current ? chain?.CreatedAt : null);
-            var hasLasted = now - since?.ToDateTimeOffset() >= MaxLag;
+            var hasLasted = now - (silent is null ? since : row.CheckedAt)?.ToDateTimeOffset() >= MaxLag;
             return hasLasted ? symptom : symptom with { Severity = Severity.Advice };
         }
 

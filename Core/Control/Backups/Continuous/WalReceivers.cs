@@ -14,11 +14,12 @@ public static class WalReceivers
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
-    /// <summary>Whether it has no receiver, has had none that works for ten minutes, or needs a better one.</summary>
+    /// <summary>Whether its receiver is missing or DOWN, has failed for ten minutes, or could be better.</summary>
     public static bool IsChoiceDue(StoreView view, WalStream row, SwarmTask task, DateTimeOffset now) =>
         row.OpenChain() is not { } chain
         || chain.NodeId == task.NodeId
-        || view.Find<Node>(chain.NodeId) is not { Retirement: null }
+        || view.Find<Node>(chain.NodeId) is not { Retirement: null } node
+        || TaskFacts.IsDown(node)
         || (row.State == WalStream.Types.State.Disconnected && now - row.BehindSince?.ToDateTimeOffset() >= Patience);
 
     /// <summary>

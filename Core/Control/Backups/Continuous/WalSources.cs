@@ -56,6 +56,23 @@ public static class WalSources
             .MinBy(task => task.Meta.CreatedAt);
     }
 
+    /// <summary>The server's node if that does not answer, although the server may run there (NET-21).</summary>
+    public static Node? SilentNodeOf(StoreView view, WalStream row)
+    {
+        var claim = view.Find<VolumeClaim>(row.ClaimId);
+        if (claim is null || view.IsConnected(claim.NodeId))
+        {
+            return null;
+        }
+
+        var isWanted = view.FindByName<Service>(claim.Service) is { } service && !MountUser.IsAtRest(service);
+        return isWanted ? view.Find<Node>(claim.NodeId) : null;
+    }
+
+    /// <summary>Whether the server runs, or may.</summary>
+    public static bool MayRun(StoreView view, WalStream row) =>
+        TaskOf(view, row) is not null || SilentNodeOf(view, row) is not null;
+
     /// <summary>What <c>backup enable</c> says besides the results of its backups.</summary>
     public static IEnumerable<string> WarningsOf(StoreView view)
     {

@@ -26,8 +26,18 @@ public static class WalStatus
     }
 
     /// <summary>It has a good base backup, and its receiver has recently had all of the server's WAL.</summary>
-    public static bool IsStreaming(StoreView view, WalStream row, DateTimeOffset now) =>
-        IsCurrent(view, row, now) && Known(view, row, "").Exists(range => range.ChainId == row.OpenChain()!.Id);
+    public static bool IsStreaming(StoreView view, WalStream row, DateTimeOffset now)
+    {
+        if (!IsCurrent(view, row, now))
+        {
+            return false;
+        }
+
+        // A restore may have put the server beside the only copy of the WAL that its chain continues.
+        var chain = row.OpenChain()!;
+        var serverId = WalSources.TaskOf(view, row)!.NodeId;
+        return Known(view, row, chain.NodeId == serverId ? "" : serverId).Exists(range => range.ChainId == chain.Id);
+    }
 
     /// <summary>For a volume or a bind mount.</summary>
     public static RecoveryPoint RecoveryPointOf(StoreView view, BackupUnit unit, DateTimeOffset now)
@@ -85,7 +95,7 @@ public static class WalStatus
             return row is not null && IsStreaming(view, row, now) ? "streaming" : "starting";
         }
 
-        if (WalSources.TaskOf(view, row) is null)
+        if (!WalSources.MayRun(view, row))
         {
             return "stopped";
         }
@@ -96,6 +106,11 @@ public static class WalStatus
     /// <summary>Why a running server is not streaming.</summary>
     internal static string CauseOf(StoreView view, WalStream row, DateTimeOffset now)
     {
+        if (WalSources.SilentNodeOf(view, row) is { } node)
+        {
+            return $"{view.NodeName(node.Id)} does not answer, and its server may still take commits";
+        }
+
         if (WalFacts.RecordOf(view, row) is { VerifyError.Length: > 0 })
         {
             return "its base backup and WAL have failed their verification";
@@ -122,20 +137,23 @@ public static class WalStatus
             ? $"the target has lost continuous backups that began at {lost.Start.ToDateTimeOffset():u}"
             : null;
 
-    /// <summary>The newest point that is certain to outlive a node; null if there is none.</summary>
+    /// <summary>The newest point of the present history that is certain to outlive a node; null for none.</summary>
     internal static BackupSnapshot? NewestWithout(StoreView view, WalStream row, string nodeId)
     {
-        if (Known(view, row, nodeId) is not [.., var range])
+        var known = Known(view, row, nodeId);
+        var restored = RestoredPartOf(row, known);
+        var present = known.Where(range => !row.HasDiscarded(range.ChainId)).Prepend(restored).OfType<WalRange>();
+        if (present.OrderBy(range => range.End).LastOrDefault() is not { } range)
         {
             return null;
         }
 
         var chain = row.Chains.FirstOrDefault(chain => chain.Id == range.ChainId);
         var lacksSpool = chain is not null && chain.NodeId != nodeId && !HasSpool(view, chain);
-        var before = lacksSpool ? range.End : null;
+        var before = lacksSpool || ReferenceEquals(range, restored) ? range.End : null;
         return new BackupSnapshot
         {
-            Id = WalPointIds.Of(range.BaseId, before?.ToDateTimeOffset()),
+            Id = WalPointIds.Of(range.IsInherited ? range.ChainId : range.BaseId, before?.ToDateTimeOffset()),
             Time = range.End,
             Owner = row.Owner,
             Lineage = range.Lineage,
@@ -144,6 +162,29 @@ public static class WalStatus
             Wal = new WalSpan { ChainId = range.ChainId, Server = row.Server ?? new PostgresServer() },
             Replay = new WalReplay { End = ulong.MaxValue, Before = before },
         };
+    }
+
+    // As much of what the last restore has replayed as the ranges still have.
+    private static WalRange? RestoredPartOf(WalStream row, List<WalRange> ranges)
+    {
+        if (row.History?.Restored is not { } restored)
+        {
+            return null;
+        }
+
+        var own = ranges.FindLast(range => range.ChainId == restored.ChainId && range.Start <= restored.End);
+        return own is null ? null : new WalRange(restored) { End = own.End < restored.End ? own.End : restored.End };
+    }
+
+    // The range that a spool's chain continues, if the spool still begins at that fork.
+    private static WalRange? ParentOf(WalSpan span, List<WalRange> ranges)
+    {
+        if (span.Parent is not { } fork || span.Start > fork.Start)
+        {
+            return null;
+        }
+
+        return ranges.Find(r => r.ChainId == fork.ChainId && r.Start <= fork.Until && fork.Until <= r.End);
     }
 
     private static bool IsCurrent(StoreView view, WalStream row, DateTimeOffset now) =>
@@ -170,6 +211,10 @@ public static class WalStatus
             {
                 own.End = span.Until;
             }
+            else if (own is null && ParentOf(span, ranges) is { } parent)
+            {
+                ranges.Add(WalCatalog.RangeAfter(parent, span));
+            }
             else if (own is null && lastBase?.Wal?.ChainId == span.ChainId)
             {
                 ranges.Add(WalCatalog.RangeOf(lastBase, span));
@@ -192,7 +237,7 @@ public static class WalStatus
             var sequel = uploaded is null ? "" : $", and the target has it up to {uploaded:u}";
             yield return $"its WAL goes to {place}{sequel}";
         }
-        else if (record is not null && WalSources.TaskOf(view, row) is not null)
+        else if (record is not null && WalSources.MayRun(view, row))
         {
             yield return $"not streaming: {CauseOf(view, row, now)}";
         }

@@ -51,7 +51,7 @@ public sealed class WalSteps(StoreView view)
     private ServerJob? JobOf(WalStream row)
     {
         var streams = _sources.GetValueOrDefault(row.Id) is { Refusal: "" };
-        var isReplaced = RestoresOf(row).Any(restore => restore.Stage != VolumeRestore.Types.Stage.Done);
+        var isReplaced = view.All<VolumeRestore>().Any(restore => IsUndecided(restore, row));
         if (WalSources.TaskOf(view, row) is not { } task || isReplaced || !(streams || row.KeepsWal))
         {
             return null;
@@ -60,8 +60,11 @@ public sealed class WalSteps(StoreView view)
         return new ServerJob(row.Id, task.Id, streams);
     }
 
-    private IEnumerable<VolumeRestore> RestoresOf(WalStream row) => view.All<VolumeRestore>()
-        .Where(restore => restore.Progress is { HasSwitched: true } && restore.ClaimIds.Contains(row.ClaimId));
+    // A server that loads a dump may still get its former content back.
+    private static bool IsUndecided(VolumeRestore restore, WalStream row) =>
+        restore.Progress is { HasSwitched: true, Outcome: not RestoreProgress.Types.Outcome.Succeeded }
+        && restore.Stage != VolumeRestore.Types.Stage.Done
+        && restore.ClaimIds.Contains(row.ClaimId);
 
     private WalStream Advance(WalStream row, DateTimeOffset now)
     {
@@ -73,14 +76,9 @@ public sealed class WalSteps(StoreView view)
             WalChains.End(row, source?.Refusal ?? "continuous backups were off, or the service was removed", now);
             row.Refusal = "";
         }
-        else if (RestoresOf(row).FirstOrDefault(r => r.Progress.Sequence > row.OpenChain()?.Version) is { } restore)
-        {
-            var origin = restore.Snapshot is null ? "" : $" from backup {BackupNames.ShortId(restore.Snapshot)}";
-            WalChains.End(row, $"the volume was restored{origin}", now);
-        }
         else if (view.Find<Node>(row.OpenChain()?.NodeId ?? "") is { Retirement: not null } node && node.IsDrained())
         {
-            WalChains.End(row, $"its receiver {view.NodeName(node.Id)} was retired", now);
+            WalChains.HandOver(row, $"its receiver {view.NodeName(node.Id)} was retired", now);
         }
 
         if (JobOf(row) is not { Streams: true })

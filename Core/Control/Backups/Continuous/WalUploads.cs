@@ -31,7 +31,8 @@ public static class WalUploads
         var hasNews = (hasEnded && (last is null || IsSince(row.EndedAt)))
             || IsSince(record?.Health?.DamagedAt)
             || IsSince(record?.Health?.CheckedAt)
-            || LastBaseIdOf(view, row) != row.ArchivedBaseId;
+            || LastBaseIdOf(view, row) != row.ArchivedBaseId
+            || WalWitness.IsAwaited(row);
         var age = (now - (last ?? row.Meta.CreatedAt?.ToDateTimeOffset() ?? now)).Duration();
         if (hasEnded || row.ArchiveError.Length > 0 || reachable.Exists(IsCrowded))
         {
@@ -82,7 +83,11 @@ public static class WalUploads
             return [];
         }
 
-        var expired = catalog.Expired(LastBaseIdOf(view, row), now);
+        // The target may have nothing yet of the chains that continue these forks.
+        var lastBaseId = LastBaseIdOf(view, row);
+        var forks = row.Chains.Where(c => catalog.LastUploadOf(c.Id) is null).Select(c => c.Received?.Parent);
+        var tip = lastBaseId.Length > 0 ? row.History?.Tip : null;
+        var expired = catalog.Expired(lastBaseId, now, forks.Append(tip).OfType<WalFork>());
         var isUrgent = row.OpenChain() is null || expired.Exists(s => s.Mode == BackupMode.Base || s.IsDamaged);
         return isUrgent || expired.Count >= ExpiryBatch ? expired : [];
     }
@@ -94,10 +99,19 @@ public static class WalUploads
         foreach (var spool in spools.Where(spool => spool.Span is not null))
         {
             WalChains.Note(row, spool);
-            var isOpen = row.OpenChain()?.Id == spool.Span.ChainId;
-            if (isOpen && IsUploaded(catalog, spool.Span) && IsBroken(catalog, lastBase, spool.Span))
+            if (row.OpenChain()?.Id != spool.Span.ChainId || !IsUploaded(catalog, spool.Span))
+            {
+                continue;
+            }
+
+            if (IsBroken(catalog, lastBase, spool.Span))
             {
                 WalChains.End(row, "the target has lost a part of its backups", now);
+            }
+            else if (WalWitness.ForkAt(spool.Span) is { } tip)
+            {
+                row.History ??= new WalHistory();
+                row.History.Tip = tip;
             }
         }
 

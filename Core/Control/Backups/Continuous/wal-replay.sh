@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154 # The role comes from WalCommands.
 # Usage: PROGRAMS DATA_DIRECTORY --SETTING=VALUE...
 # Replays pg_wal up to the target in the settings, promotes the server, and shuts it down. PostgreSQL 13 and later fail
 # unless they reach the target. The server's own configuration is not read: it may name files of its task, archive WAL
@@ -14,13 +14,21 @@ mv postgresql.auto.conf postgresql.auto.conf.kept
 echo 'local all all trust' > /dev/shm/hba.conf
 
 # With hot_standby, the limits would have to be as high as the primary's. The agent syncs the files afterwards.
-"$programs/postgres" -D "$data" "$@" --config_file=/dev/shm/empty.conf --ident_file=/dev/shm/empty.conf \
-  --hba_file=/dev/shm/hba.conf --listen_addresses= --unix_socket_directories=/dev/shm --hot_standby=off \
-  --restore_command='exit 1' --recovery_target_action=promote --recovery_target_timeline=current \
+"$programs/postgres" -D "$data" --recovery_target_timeline=current "$@" --config_file=/dev/shm/empty.conf \
+  --ident_file=/dev/shm/empty.conf --hba_file=/dev/shm/hba.conf --listen_addresses= \
+  --unix_socket_directories=/dev/shm --hot_standby=off --restore_command='exit 1' --recovery_target_action=promote \
   --fsync=off --autovacuum=off --max_worker_processes=0 --max_logical_replication_workers=0 --wal_recycle=off &
 server=$!
 while kill -0 $server 2> /dev/null && ! grep -q '^ready' postmaster.pid 2> /dev/null; do
   sleep 0.1 2> /dev/null || sleep 1
+done
+
+# DROP DATABASE makes its database invalid before it commits.
+answer=
+for database in template1 postgres; do
+  answer=$(PGOPTIONS='-c search_path=pg_catalog -c statement_timeout=0' "$programs/psql" -XqAtw -h /dev/shm -U "$role" \
+    -c "select concat('<', string_agg(datname, ', '), '>') from pg_database where datconnlimit = -2" \
+    $database 2> /dev/null) && break
 done
 kill -INT $server 2> /dev/null || true
 wait $server
@@ -29,14 +37,6 @@ if [ -e recovery.signal ]; then
   exit 1
 fi
 
-# DROP DATABASE makes its database invalid before it commits. Single-user mode needs no role, and opens a database that
-# allows no connections.
-answer=
-for database in template0 template1 postgres; do
-  answer=$(echo "select concat('<', string_agg(datname, ', '), '>') from pg_database where datconnlimit = -2" |
-    "$programs/postgres" --single -D "$data" "$@" --config_file=/dev/shm/empty.conf --hba_file=/dev/shm/hba.conf \
-      --ident_file=/dev/shm/empty.conf --fsync=off $database 2> /dev/null | grep -a ' = "<.*>"') && break
-done
 invalid=${answer#*<}
 invalid=${invalid%>*}
 if [ -z "$answer" ]; then

@@ -28,6 +28,8 @@ release() {
 check_settings() {
   obstacle=$(query "select case
     when current_setting('server_version_num')::int < 130000 then 'the server is older than PostgreSQL 13'
+    when current_setting('server_version_num')::int >= 200000
+      then 'this swarmd knows the WAL only up to PostgreSQL 19; upgrade it'
     when current_setting('is_superuser') = 'off' then 'the role in POSTGRES_USER is no superuser'
     when pg_is_in_recovery() then 'the server is a standby'
     when current_setting('wal_level') = 'minimal' then 'the server has wal_level=minimal'

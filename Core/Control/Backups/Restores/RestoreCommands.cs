@@ -61,6 +61,7 @@ public static class RestoreCommands
             KeepsOnly = KeptBy(view, row),
             Upgrade = row.Progress.Source == Source.Upgrade && row.Plan is not null ? new UpgradeCommand() : null,
             KeepsEmpty = verb == Verb.Finish && IsPartOfWayBack(view, row),
+            ReportsReplayFault = verb == Verb.Download && row.IsRecovery,
         };
     }
 
@@ -72,6 +73,7 @@ public static class RestoreCommands
         progress.IsStepDone = true;
         progress.RevertError = "";
         progress.Warning = reply.Warning.Length > 0 ? reply.Warning : progress.Warning;
+        progress.Fork = reply.Fork ?? progress.Fork;
         UpgradeCommands.Complete(next.Plan?.Upgrade, reply);
         if (progress.Step is Step.Installing or Step.Reverting)
         {

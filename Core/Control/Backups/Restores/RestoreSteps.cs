@@ -57,6 +57,19 @@ public static class RestoreSteps
         return draft.Finish();
     }
 
+    /// <summary>The write after a recovery's replay has failed. Its next attempt takes other backups.</summary>
+    public static StoreTransaction? Failed(StoreView view, VolumeRestore row, ReplayFault fault, DateTimeOffset now)
+    {
+        var draft = new RestoreDraft(view, row, now);
+        if (draft.Outcome == Outcome.Undecided)
+        {
+            AddRecoveryNote(draft, ReplayFaults.Add(draft.Edit(row), fault));
+            Fail(draft, Outcome.Failed, fault.Error);
+        }
+
+        return draft.Finish();
+    }
+
     /// <summary>The write after a load whose end nobody has seen. It begins again with an empty volume.</summary>
     public static StoreTransaction? Interrupted(StoreView view, VolumeRestore row, DateTimeOffset now)
     {
@@ -189,6 +202,13 @@ public static class RestoreSteps
             {
                 draft.Edit(undone).Progress.AsidePath = "";
             }
+
+            if (WalHistories.StreamOf(draft.View, row) is { } stream)
+            {
+                WalHistories.Switch(draft.View, draft.Edit(stream), row, draft.Now);
+            }
+
+            AddRecoveryNote(draft, ReplayFaults.CostOf(row));
         }
 
         RestorePins.Keep(draft, draft.Plan.Pins);
@@ -213,6 +233,14 @@ public static class RestoreSteps
 
         RestoreClaims.Lock(draft);
         draft.Enter(Step.Reverting, RestoreFacts.Swaps);
+    }
+
+    private static void AddRecoveryNote(RestoreDraft draft, string? note)
+    {
+        if (note is not null && draft.View.Find<Recovery>(Recovery.RowId) is { } recovery)
+        {
+            draft.Edit(recovery).Notes.Add(note);
+        }
     }
 
     private static void Decide(RestoreDraft draft, Outcome outcome, string error)

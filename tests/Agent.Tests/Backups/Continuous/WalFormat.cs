@@ -40,12 +40,12 @@ internal static class WalFormat
     }
 
     /// <summary>The first pages of a record that a crash has cut off, and the record that says so.</summary>
-    public static WrittenRecord Abandon(WrittenRecord last, int pages)
+    public static WrittenRecord Abandon(WrittenRecord last, int pages, byte flag = 8)
     {
         var torn = Record(last, 10, 0, new byte[(pages + 1) * PageBytes]);
         var cut = ((torn.Start / PageBytes) + (ulong)pages) * PageBytes;
         var next = Record(last with { Next = cut }, 0, 0xD0, new byte[16]);
-        next.Bytes[2] |= 8;
+        next.Bytes[2] |= flag;
         return next with { From = torn.From, Bytes = [.. torn.Bytes[..(int)(cut - torn.From)], .. next.Bytes] };
     }
 

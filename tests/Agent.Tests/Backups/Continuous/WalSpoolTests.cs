@@ -97,9 +97,59 @@ public sealed class WalSpoolTests
         Assert.Equal(log[0].From + (2 * WalFormat.SegmentBytes), Spool.Inspect().Span.Start);
     }
 
-    private WalReply Receive(List<WrittenRecord> log, ulong until = ulong.MaxValue)
+    [Fact]
+    public void NewSpool_ContinuesAnUpload_OnlyWithTheSameBytes()
     {
-        Spool.Fence(new WalCommand { Verb = Verb.Receive, Sequence = 5, Server = Server, Position = log[0].End });
+        for (var seed = 0; seed < 48; seed++)
+        {
+            _files = new MemorySpool();
+            var log = LogOf(seed);
+            var uploaded = log[..(8 + (seed % 16))];
+            Receive([.. uploaded, WalFormat.Commit(uploaded[^1], DateTimeOffset.UnixEpoch.AddYears(60))]);
+            var span = Spool.InspectForUpload().Span;
+            var fork = new WalFork { Position = span.End, Digest = span.Digest };
+            fork.Start = WalFormat.SegmentOf(span.LastRecord);
+            foreach (var years in new[] { 60, 61 })
+            {
+                _files = new MemorySpool();
+                var commit = WalFormat.Commit(uploaded[^1], DateTimeOffset.UnixEpoch.AddYears(years));
+                var later = LogOf(seed + 1, after: commit);
+
+                var reply = Receive([.. uploaded, commit, .. later], fork: fork);
+
+                Assert.Equal(years == 60 ? later[^1].End : fork.Start, reply.Span.End);
+                Assert.Equal(years == 61, reply.Seal.Contains("differs"));
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(18u, 8, true)]
+    [InlineData(18u, 4, false)]
+    [InlineData(19u, 4, true)]
+    [InlineData(19u, 8, false)]
+    public void AbandonedRecord_IsPassedByItsVersionsFlag_AndUnreadableWalSealsIt(uint major, byte flag, bool passes)
+    {
+        var first = WalFormat.Insert(WalFormat.Origin, new Random(1), 50);
+        var abandoned = WalFormat.Abandon(first, pages: 2, flag);
+        List<WrittenRecord> log = [first, abandoned, WalFormat.Record(abandoned, 10, 0, new byte[400])];
+        var spool = Spool;
+        var server = new PostgresServer(Server) { Major = major };
+        spool.Fence(new WalCommand { Verb = Verb.Receive, Server = server, Position = first.End });
+        log.ForEach(record => _files.Incoming.Put(record));
+        var flushed = new WalPosition { Position = log[^1].End, Time = new() };
+
+        spool.Inspect(flushed);
+        var reply = spool.Inspect(flushed);
+
+        Assert.Equal(passes ? log[^1].End : first.End, reply.Span.End);
+        Assert.Equal((passes, !passes), (reply.IsConfirmed, reply.Seal.Contains("cannot be read")));
+    }
+
+    private WalReply Receive(List<WrittenRecord> log, ulong until = ulong.MaxValue, WalFork? fork = null)
+    {
+        var receive = new WalCommand { Verb = Verb.Receive, Sequence = 5, Server = Server, Position = log[0].End };
+        Spool.Fence(new WalCommand(receive) { Fork = fork });
         log.ForEach(record => _files.Incoming.Put(record, from: _files.FirstPosition, until: until));
         return Spool.Inspect();
     }

@@ -115,9 +115,13 @@ public sealed class WalTrapTests : ContinuousLabTest
     }
 
     [Fact]
-    public async Task HalfDroppedDatabase_IsNamed_AndTheOthersAreRestored()
+    public async Task HalfDroppedDatabase_IsNamed_AndTheOthersAreRestored_AlsoForAUserWithoutAName()
     {
-        await OpenAsync(new LabOptions { Hosts = 1 });
+        await OpenAsync(new LabOptions { Hosts = 1 }, flags: "");
+        await CtlAsync("service stop shop_db");
+        await RunAsync(Server, $"chown -R 4321:4321 {DataOf(Volume)}");
+        await DeployServerAsync("user: '4321:4321', tmpfs: ['/var/run/postgresql:mode=1777']");
+        await EnableAsync("--continuous");
         await SqlAsync("create database other", "update pg_database set datconnlimit = -2 where datname = 'other'");
         await WriteAsync(3);
         var before = Now();

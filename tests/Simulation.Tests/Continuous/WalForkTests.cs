@@ -1,0 +1,180 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Backups;
+using SwarmOrleans.Control.Objects;
+
+namespace SwarmOrleans.Tests.Simulation.Continuous;
+
+/// <summary>Chains that continue others, while no new base backup ends, and the target as their witness.</summary>
+public sealed class WalForkTests
+{
+    [Theory]
+    [InlineData("time")]
+    [InlineData("base")]
+    [InlineData("undo")]
+    [InlineData("loss")]
+    [InlineData("two times")]
+    public void Loss_TenSecondsAfterARestore_CostsNoCommit(string first) => Database.Run(async db =>
+    {
+        db.World.Wal.Replays.HoldsBases = true;
+        await RestoreAsync(db, first);
+        await db.World.PauseAsync(9);
+        var arrived = await db.LastArrivalAsync();
+        Assert.True(db.Point!.IsStreaming, db.Describe());
+        await db.Operator.LoseAsync(db.Server);
+
+        Assert.Equal(arrived, await db.Operator.RestoreAsync(db.Operator.RemedyForLossOf(db.Server).Commands[0]));
+        await db.UntilStreamingAsync();
+        Assert.Single(db.World.Wal.Replays.Bases);
+        await db.Auditor.ReplayRangesAsync();
+    });
+
+    [Theory]
+    [InlineData("time")]
+    [InlineData("undo")]
+    public void Loss_BeforeTheNewChainHasWal_BringsNoDiscardedCommitBack(string first) => Database.Run(async db =>
+    {
+        db.World.Wal.Replays.HoldsBases = true;
+        db.HasClients = false;
+        await db.World.PauseAsync(1);
+        await RestoreAsync(db, first, beforeLast: () => db.World.Wal.IsStalled = true);
+        var restored = db.Head!.LastCommit;
+        await db.Operator.LoseAsync(db.Server);
+
+        var shown = await db.Shop.BeginAsync(new() { LostNodeId = db.Server, DryRun = true });
+        Assert.Equal(db.Point!.Time, shown[0].Snapshot.Time);
+        Assert.Equal(restored, await db.Operator.RestoreAsync($"backup restore --lost-node {db.Server}"));
+    });
+
+    [Fact]
+    public void DeadReceiver_IsReplacedAtOnce_AndLeavesNoGap() => Database.Run(async db =>
+    {
+        db.World.Wal.Replays.HoldsBases = true;
+        var chain = db.Chain;
+        var meanwhile = db.Now.AddSeconds(5);
+        await db.Operator.LoseAsync(chain.NodeId);
+        await db.World.PauseAsync(12);
+
+        Assert.True(db.Point!.IsStreaming, db.Describe());
+        await db.Auditor.ReplayRangesAsync();
+        var command = $"backup restore shop --before {meanwhile:O}";
+        Assert.Equal(db.StateAt(meanwhile), await db.Operator.RestoreAsync(command));
+    });
+
+    [Fact]
+    public void ContinuedBackups_StayUntilANewBaseHasAged() => Database.Run(async db =>
+    {
+        db.IsAudited = false;
+        db.World.Wal.Replays.HoldsBases = true;
+        var first = db.Chain.Id;
+        await RestoreAsync(db, "time");
+        await db.UntilStreamingAsync(first);
+        db.Skip(TimeSpan.FromDays(8));
+        db.World.Wal.Replays.HoldsBases = false;
+        await db.World.PauseAsync(330);
+        db.Skip(TimeSpan.FromHours(2));
+        await db.World.PauseAsync(330);
+
+        Assert.Contains(db.World.Wal.Replays.Bases, snapshot => snapshot.Wal.ChainId == first);
+        await db.Auditor.ReplayRangesAsync();
+
+        db.Skip(TimeSpan.FromDays(8));
+        await db.World.PauseAsync(330);
+        Assert.DoesNotContain(db.World.Wal.Replays.Snapshots, snapshot => snapshot.Wal.ChainId == first);
+        Assert.Empty(db.Warnings);
+    });
+
+    [Fact]
+    public void FullTarget_BlocksNoRestore_NorTheOneAfterIt() => Database.Run(async db =>
+    {
+        db.World.Target.IsFull = true;
+        await db.World.PauseAsync(30);
+        foreach (var _ in Enumerable.Range(0, 2))
+        {
+            var arrived = await db.LastArrivalAsync();
+            var spare = db.World.Agents.Values.Where(agent => agent.IsUp && agent.NodeId != db.Server)
+                .First(agent => db.Row!.Chains.All(chain => chain.NodeId != agent.NodeId));
+            await db.Operator.LoseAsync(db.Server);
+            db.HasClients = false;
+            await db.Shop.RestoreAsync(new StartRestoreRequest { LostNodeId = db.Server, NodeId = spare.NodeId });
+
+            Assert.Equal(arrived, db.Head!.LastCommit);
+            db.HasClients = true;
+            await db.UntilStreamingAsync();
+        }
+
+        Assert.Contains("the backup target is full", Assert.Single(db.Warnings).Cause);
+    });
+
+    [Theory]
+    [InlineData("further", 0)]
+    [InlineData("other bytes", 900)]
+    [InlineData("base", 900)]
+    public void MachineSnapshot_EndsTheChain_ThatTheTargetKnowsBetter(string knowledge, int commits) =>
+        Database.Run(agents: 1, story: async db =>
+    {
+        db.IsAudited = false;
+        var chainId = db.Chain.Id;
+        var rollBack = db.TakeMachineSnapshot();
+        var replays = db.World.Wal.Replays;
+        var known = replays.Snapshots.ConvertAll(snapshot => snapshot.Id);
+        db.Commit(200);
+        await db.Shop.BackUpAsync();
+        await db.World.PauseAsync(15);
+        replays.Snapshots.RemoveAll(s => knowledge == "base" && s.Mode == BackupMode.Wal && !known.Contains(s.Id));
+
+        await rollBack();
+        db.Commit(commits + 1);
+        await db.Shop.ReturnAsync(db.Server);
+        await db.UntilStreamingAsync(chainId);
+        var time = db.Now;
+        await db.World.PauseAsync(20);
+
+        Assert.Contains("the target has other WAL", db.Row!.EndReason);
+        Assert.Equal(db.StateAt(time), await db.Operator.RestoreAsync($"backup restore shop --before {time:O}"));
+    });
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void ReceiverWithoutTheCapability_ContinuesNothing(bool isEarlier) => Database.Run(async db =>
+    {
+        await db.Shop.UntilAsync("it has a tip", () => db.Row!.History?.Tip is not null);
+        var described = new WalReply { Server = db.Row!.Server, Position = db.Head!.Record.Next };
+
+        var parent = WalChains.ParentOf(db.Shop.View, db.Row, isEarlier ? "unknown" : db.Server, described);
+
+        Assert.Equal(isEarlier ? null : db.Row.OpenChain()!.Id, parent?.ChainId);
+    });
+
+    private static async Task RestoreAsync(Database db, string kind, Action? beforeLast = null)
+    {
+        if (kind is "undo" or "two times")
+        {
+            await RestoreAsync(db, "time");
+            await db.UntilStreamingAsync();
+            db.Commit();
+            await db.World.PauseAsync(10);
+        }
+
+        var time = db.Now.AddSeconds(-5);
+        db.Commit();
+        await db.World.PauseAsync(6);
+        beforeLast?.Invoke();
+        switch (kind)
+        {
+            case "undo":
+                await db.Shop.UndoAsync();
+                break;
+            case "loss":
+                await db.Operator.LoseAsync(db.Server);
+                await db.Operator.RestoreAsync($"backup restore --lost-node {db.Server}");
+                break;
+            case "base":
+                await db.Operator.RestoreAsync($"backup restore shop --backup {db.Bases!.LastGood.Snapshot.Id[..8]}");
+                break;
+            default:
+                db.Auditor.RequireExact(await db.Operator.RestoreAsync($"backup restore shop --before {time:O}"), time);
+                break;
+        }
+    }
+}
