@@ -141,8 +141,10 @@ internal sealed class WalRestores(
         var parts = new WalPoints(store.Current, streams, uploads, spools).PartsOf(point);
         if (parts.Count == 0)
         {
-            throw UseCaseException.Precondition(
-                "a part of its WAL cannot be reached; repeat the command to see the last reachable point");
+            var isSpoolSilent = streams.SelectMany(row => row.Chains).Any(chain => !spools.ContainsKey(chain.Id));
+            throw new NodeStreamException(
+                "a part of its WAL cannot be reached; repeat the command to see the last reachable point",
+                isTransient: readsSpools && isSpoolSilent);
         }
 
         return parts;

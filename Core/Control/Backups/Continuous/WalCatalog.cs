@@ -115,7 +115,7 @@ public sealed class WalCatalog(IEnumerable<BackupSnapshot> snapshots)
             }
         }
 
-        return [.. ranges.OrderBy(range => range.Start)];
+        return [.. ranges.OrderBy(range => range.Start).ThenBy(range => range.End)];
     }
 
     /// <summary>Whether a range lacks the base backup for a time that has not expired.</summary>
@@ -204,7 +204,7 @@ public sealed class WalCatalog(IEnumerable<BackupSnapshot> snapshots)
     /// <summary>The range that a chain has by continuing another range, before it has a base backup.</summary>
     internal static WalRange RangeAfter(WalRange parent, WalSpan reach) => new(parent)
     {
-        Start = reach.Parent.Since,
+        Start = reach.Parent.Since > parent.Start ? reach.Parent.Since : parent.Start,
         End = reach.Until,
         ChainId = reach.ChainId,
         IsInherited = true,
