@@ -77,17 +77,9 @@ public sealed record RestoreCandidates(
         var discarded = Snapshots.Where(IsDiscarded).ToList();
         var kept = Snapshots.Where(snapshot => !IsDiscarded(snapshot)).ToList();
 
-        // A restored point is no chain's end, and the store knows only the last snapshots.
-        foreach (var restored in history.RestoredBy(wish.Before).Where(s => isFromStore || s.Replay is not null))
-        {
-            if (!IsDiscarded(restored) && !kept.Exists(snapshot => snapshot.Id == restored.Id))
-            {
-                kept.Add(restored.Clone());
-                kept[^1].Replay?.WalIds.Clear();
-            }
-        }
-
-        kept = [.. kept.OrderBy(snapshot => snapshot.Time)];
+        // The store knows only the last snapshots, and those that were restored.
+        var restored = history.RestoredBy(wish.Before).Where(s => isFromStore && s.Replay is null && !IsDiscarded(s));
+        kept = [.. kept.UnionBy(restored, snapshot => snapshot.Id).OrderBy(snapshot => snapshot.Time)];
         var eligible = kept.FindAll(snapshot => wish.Before is null || snapshot.Time <= wish.Before);
         if (eligible.Count == 0)
         {
