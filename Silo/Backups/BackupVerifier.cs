@@ -30,7 +30,7 @@ internal sealed class BackupVerifier(
     {
         var view = await store.ViewAsync(cancellationToken);
         var target = BackupWrites.TargetIn(view);
-        var unit = BackupUnits.WithBases(view).Find(unit => unit.Id == request.Id)
+        var unit = BaseBackups.WithAllUnits(view).Find(unit => unit.Id == request.Id)
             ?? throw UseCaseException.NotFound("backup", request.Id);
         if (unit.Exclusion.Length > 0)
         {

@@ -101,7 +101,7 @@ internal sealed partial class OffsiteBackupLoop(
         BackupTarget target, RunningJobs<Job> running, long term, CancellationToken cancellationToken)
     {
         var view = store.Current;
-        var all = BackupUnits.WithBases(view);
+        var all = BaseBackups.WithAllUnits(view);
         var units = all.FindAll(unit => unit.Exclusion.Length == 0);
         var busy = running.Jobs.ConvertAll(job => job.Units);
         var upkeep = UpkeepOf(view, all, [.. busy.SelectMany(job => job).Select(unit => unit.Id)]);

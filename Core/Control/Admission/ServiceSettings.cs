@@ -70,6 +70,7 @@ internal static class ServiceSettings
         ManualSteps.Validate(spec);
         RestartSettings.Validate(spec);
         BackupLabels.Validate(spec);
+        WalSources.Validate(spec);
         AppHostLabels.Validate(spec);
         RequestDecisions.ValidateLabels(spec);
         ProjectSpecs.Derive(spec, stored, isDeployer: UserCall.Deployer is not null);

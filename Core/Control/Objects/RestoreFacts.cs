@@ -38,6 +38,9 @@ public static class RestoreFacts
     /// <summary>Whether its group has steps left.</summary>
     public static bool IsInProgress(this VolumeRestore row) => row.Progress is { Step: not Step.Ended };
 
+    /// <summary>Whether the leader still has work to do for it.</summary>
+    public static bool IsActive(VolumeRestore restore) => restore is { Stage: < Stage.Failed };
+
     /// <summary>The restores whose former content still exists, oldest first.</summary>
     public static IEnumerable<VolumeRestore> SetAsideIn(StoreView view) =>
         view.All<VolumeRestore>().Where(row => HasSetAside(view, row)).OrderBy(row => row.Progress.Sequence);
@@ -66,6 +69,11 @@ public static class RestoreFacts
         row.Progress is { Step: Step.Ended, AsidePath.Length: > 0 } progress
         && view.Find<Node>(row.TargetNodeId) is not null
         && (row.Bind is not null || view.LocalVolumes.Copy(row.TargetNodeId, progress.AsideName) is not null);
+
+    /// <summary>A restore of these claims that is not done; null if there is none.</summary>
+    internal static VolumeRestore? Unfinished(StoreView view, IReadOnlyCollection<VolumeClaim> claims) =>
+        view.All<VolumeRestore>().FirstOrDefault(
+            restore => restore.Stage != Stage.Done && claims.Any(claim => restore.ClaimIds.Contains(claim.Id)));
 
     internal static string Shorten(string id) => id[..Math.Min(ShortIdLength, id.Length)];
 

@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Control.Calls;
+using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Silo.LocalVolumes;
 using SwarmOrleans.Store;
@@ -40,7 +41,7 @@ internal sealed class LegacyRestoreRunner(
         catch (Exception e) when (BackupOutcome.IsExpected(e) && !cancellationToken.IsCancellationRequested)
         {
             await rows.UpdateAsync<VolumeRestore>(
-                restore.Id, row => VolumeRestores.IsActive(row)
+                restore.Id, row => RestoreFacts.IsActive(row)
                     ? VolumeRestores.Failed(row, e.Message)
                     : null, cancellationToken);
             return e.Message;
@@ -56,7 +57,7 @@ internal sealed class LegacyRestoreRunner(
             }
         }
 
-        bool IsCurrent(VolumeRestore row) => VolumeRestores.IsActive(row) && row.TargetNodeId == restore.TargetNodeId;
+        bool IsCurrent(VolumeRestore row) => RestoreFacts.IsActive(row) && row.TargetNodeId == restore.TargetNodeId;
     }
 
     private async Task<BackupCommand> WithSnapshotAsync(

@@ -75,7 +75,7 @@ internal sealed partial class RestoreLoop(
             }
 
             StartJobs(running, rows, startedAt);
-            var isIdle = !view.All<VolumeRestore>().Any(VolumeRestores.IsActive) && recovery is not { IsDone: false };
+            var isIdle = !view.All<VolumeRestore>().Any(RestoreFacts.IsActive) && recovery is not { IsDone: false };
             await _changed.WaitAsync(isIdle ? IdleInterval : Interval, time, cancellationToken);
         }
     }
@@ -135,7 +135,7 @@ internal sealed partial class RestoreLoop(
 
     private bool IsObsolete(Job job) => store.Current.Find<VolumeRestore>(job.Id) is not { } row
         || JobOf(row) != job
-        || (row.Progress is null && !VolumeRestores.IsActive(row));
+        || (row.Progress is null && !RestoreFacts.IsActive(row));
 
     private async Task RunJobAsync(VolumeRestore row, RowWrites rows, CancellationToken cancellationToken)
     {

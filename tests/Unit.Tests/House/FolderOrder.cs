@@ -42,7 +42,7 @@ internal sealed partial class FolderOrder
         }
 
         var folder = _layout.Order[place];
-        var expected = $"{_layout.RootNamespace}.{folder.Replace('/', '.')}";
+        var expected = _layout.RootNamespace + (_layout.IsFeature ? "" : $".{folder.Replace('/', '.')}");
         if (_layout.NamespacesFollowFolders && NamespaceOf(text) != expected)
         {
             return [$"{path}: its namespace must be {expected}"];

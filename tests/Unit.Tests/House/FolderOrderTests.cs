@@ -14,9 +14,17 @@ public sealed class FolderOrderTests
     [Theory]
     [InlineData("Core/Orchestration")]
     [InlineData("Core/Control")]
+    [InlineData("Core/Control/Backups")]
     [InlineData("Agent")]
     [InlineData("Cli")]
     public void Folders_HaveTheirNamespace_AndUseThoseBeforeThem(string root) => Faults.MustBeNone(FaultsIn(root));
+
+    [Fact]
+    public void OnlyThePlan_ChoosesAmongBackups() => Faults.MustBeNone(
+        from file in Orders["Core/Control"].Sources.Concat(Orders["Silo"].Sources)
+        where !file.Key.StartsWith("Core/Control/Backups/Planning/", StringComparison.Ordinal)
+        from match in Regex.Matches(file.Value, @"\b(RestoreCandidates|SnapshotChoices|new SnapshotChoice)\b")
+        select $"{file.Key}: it uses {match.Value}, and not SourcePlans");
 
     [Fact]
     public void NoFeature_IsImportedGlobally() => Faults.MustBeNone(
@@ -38,8 +46,11 @@ public sealed class FolderOrderTests
             var own = layout.Order.Where(folder => !ProjectLayout.Features.Contains(Path.GetFileName(folder)));
             Assert.Equal(
                 own.Select(folder => $"{layout.Root}/{folder}"),
-                rows.Where(row => row.StartsWith($"{layout.Root}/", StringComparison.Ordinal)));
+                rows.Where(row => ProjectLayout.All.LastOrDefault(other => IsIn(row, other)) == layout));
         }
+
+        static bool IsIn(string row, ProjectLayout layout) =>
+            row.StartsWith($"{layout.Root}/", StringComparison.Ordinal);
     }
 
     [Theory]
@@ -47,6 +58,7 @@ public sealed class FolderOrderTests
     [InlineData("Core/Control", "Volumes", "Backups", "using Later = SwarmOrleans.Control.Backups;")]
     [InlineData("Core/Control", "Volumes", "Backups", "using static SwarmOrleans.Control.Backups.BackupUnits;")]
     [InlineData("Core/Control", "Volumes", "Backups", "const string Word = Backups.SnapshotChoice.Latest;")]
+    [InlineData("Core/Control/Backups", "Planning", "Restores", "RestoreRows.Group(view, rows, plan, now);")]
     [InlineData("Core/Orchestration", "Slots", "Releases", "Orchestration.Releases.ReleasePeers.Of(work);")]
     [InlineData("Agent", "TaskLogs", "Tasks", "global::SwarmOrleans.Agent.Tasks.Worker worker;")]
     [InlineData("Cli", "Commands/Exec", "Commands/Stacks", "new Stacks.ComposeRun(globals, project);")]

@@ -49,12 +49,26 @@ internal sealed record ProjectLayout(string Root, string[] Order)
         NamespacesFollowFolders = false,
     };
 
-    public static readonly ProjectLayout[] All = [Orchestration, Control, Agent, Cli, Silo];
+    public static readonly ProjectLayout Backups = new(
+        "Core/Control/Backups",
+        [
+            "Coverage", "Records", "Dumps", "Continuous", "Runs", "Planning", "Restores", "DatabaseUpgrades",
+            "Recovering", "Reports",
+        ])
+    {
+        IsFeature = true,
+    };
+
+    public static readonly ProjectLayout[] All = [Orchestration, Control, Agent, Cli, Silo, Backups];
+
+    /// <summary>It has the subfolders of one feature, which share its namespace.</summary>
+    public bool IsFeature { get; init; }
 
     /// <summary>False where log categories and wire names contain the namespaces.</summary>
     public bool NamespacesFollowFolders { get; init; } = true;
 
-    public string RootNamespace => $"SwarmOrleans.{Path.GetFileName(Root)}";
+    public string RootNamespace =>
+        $"SwarmOrleans.{(IsFeature ? string.Join('.', Root.Split('/')[^2..]) : Path.GetFileName(Root))}";
 
     /// <summary>The index of a file's folder; -1 if it is in none of them.</summary>
     public int PlaceOf(string path) =>

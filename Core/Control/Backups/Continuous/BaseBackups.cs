@@ -16,6 +16,9 @@ public static class BaseBackups
     private static readonly TimeSpan StartWait = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan ErrorWait = TimeSpan.FromSeconds(30);
 
+    /// <summary>All units, and then those of base backups, which are no data of their own.</summary>
+    public static List<BackupUnit> WithAllUnits(StoreView view) => [.. BackupUnits.Of(view), .. UnitsOf(view)];
+
     /// <summary>The stream of such a unit; null for another unit, or if it has no row yet.</summary>
     public static WalStream? StreamOf(StoreView view, BackupUnit unit) =>
         unit.Mode == BackupMode.Base ? view.Find<WalStream>(unit.Id[BackupNames.WalPrefix.Length..]) : null;

@@ -77,7 +77,7 @@ public static class WalSources
     public static IEnumerable<string> WarningsOf(StoreView view)
     {
         var bases = BaseBackups.UnitsOf(view).ToList();
-        if (bases.Count == 0 && BackupWrites.TargetIn(view).Settings.Continuous)
+        if (bases.Count == 0 && view.Find<BackupTarget>(BackupTarget.RowId) is { Settings.Continuous: true })
         {
             yield return $"--continuous: no service is recognized as PostgreSQL yet; the label {Label}=true names one";
         }

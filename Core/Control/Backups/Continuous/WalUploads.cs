@@ -76,7 +76,7 @@ public static class WalUploads
     public static List<BackupSnapshot> Expired(StoreView view, WalStream row, WalCatalog catalog, DateTimeOffset now)
     {
         var isRead = view.All<VolumeRestore>()
-            .Where(VolumeRestores.IsActive)
+            .Where(RestoreFacts.IsActive)
             .Any(restore => (restore.Progress?.BackupOf ?? restore.Volume) == row.Volume);
         if (isRead || BackupHealth.RecordsOf(view, row.Repository()).Exists(record => record.IsRunning))
         {

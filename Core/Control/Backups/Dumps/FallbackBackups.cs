@@ -1,6 +1,8 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Store;
+using Outcome = SwarmOrleans.Contracts.RestoreProgress.Types.Outcome;
 
 namespace SwarmOrleans.Control.Backups;
 
@@ -19,7 +21,13 @@ public static class FallbackBackups
     public static bool BeginAtOnce(StoreView view, BackupUnit unit) =>
         view.Find<BackupRecord>(unit.Id) is { LoadError: "", LastGood.Snapshot: { } last }
         && ObstacleOf(view, unit) is null
-        && !BackupTrials.FailedLoadsOf(view, unit).Any(at => at > last.Time);
+        && !FailedLoadsOf(view, unit).Any(at => at > last.Time);
+
+    /// <summary>When real restores have failed to load one of the unit's dumps.</summary>
+    internal static IEnumerable<Timestamp> FailedLoadsOf(StoreView view, BackupUnit unit) => view.All<VolumeRestore>()
+        .Where(row => row is { IsLoadStarted: true, Progress: { Outcome: Outcome.Failed, EndedAt: not null } })
+        .Where(row => row.Progress.BackupOf == unit.Volume)
+        .Select(row => row.Progress.EndedAt);
 
     /// <summary>The units to copy in one pause after an attempt to dump this one; empty if that is not due.</summary>
     public static List<BackupUnit> JobAfter(StoreView view, BackupUnit unit, bool hasDumped, DateTimeOffset now)

@@ -13,9 +13,6 @@ internal static class LostPins
 {
     private const int MaxNotes = 200;
 
-    private static readonly string[] PinningKeys =
-        ["node.id", "node.hostname", "node.ip", "node.labels.", "engine.labels."];
-
     /// <summary>The next write; null if there is none.</summary>
     public static StoreTransaction? Next(RecoveryState state) => Inherit(state) ?? Move(state);
 
@@ -26,7 +23,7 @@ internal static class LostPins
         {
             var constraint = PlacementConstraint.Parse(text);
             var connected = state.View.All<Node>().Where(node => state.View.IsConnected(node.Id));
-            if (!CanPin(constraint) || connected.Any(constraint.Matches))
+            if (!RestorePins.CanPin(constraint) || connected.Any(constraint.Matches))
             {
                 continue;
             }
@@ -38,10 +35,6 @@ internal static class LostPins
             }
         }
     }
-
-    /// <summary>Whether it can name a single node.</summary>
-    public static bool CanPin(PlacementConstraint constraint) => constraint.IsEqual
-        && PinningKeys.Any(key => constraint.Key.StartsWith(key, StringComparison.OrdinalIgnoreCase));
 
     // A new node with a lost node's host name is its replacement.
     private static StoreTransaction? Inherit(RecoveryState state)

@@ -182,7 +182,7 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
             return null;
         }
 
-        if (first.IsRecovery && VolumeRestores.Unfinished(view, unit.Claims) is not null)
+        if (first.IsRecovery && RestoreFacts.Unfinished(view, unit.Claims) is not null)
         {
             throw UseCaseException.Precondition($"it waits for the restore of {unit.Title}");
         }

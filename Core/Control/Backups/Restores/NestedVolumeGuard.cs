@@ -63,10 +63,6 @@ internal static class NestedVolumeGuard
         }
     }
 
-    /// <summary>As in <see cref="BackupSnapshot"/>. A dump has its server's data, wherever that is.</summary>
-    public static Dictionary<string, string> MissingFrom(StoreView view, BackupUnit unit) =>
-        unit.Mode == BackupMode.Command ? [] : NestedVolumes.Below(view, unit.NodeId, unit.Claims);
-
     // The mount that has the path now, with its source expanded; null if only a container has it.
     private static Mount? HolderOf(StoreView view, VolumeRestore row, string path)
     {

@@ -13,6 +13,13 @@ internal static class RestorePins
 {
     private const string IdKey = "node.id";
 
+    private static readonly string[] PinningKeys =
+        ["node.id", "node.hostname", "node.ip", "node.labels.", "engine.labels."];
+
+    /// <summary>Whether it can name a single node.</summary>
+    public static bool CanPin(PlacementConstraint constraint) => constraint.IsEqual
+        && PinningKeys.Any(key => constraint.Key.StartsWith(key, StringComparison.OrdinalIgnoreCase));
+
     /// <summary>The changes that let a service follow a dead node's data.</summary>
     public static IEnumerable<MovedPin> Of(StoreView view, Service service, string lostId, Node target)
     {
@@ -27,7 +34,7 @@ internal static class RestorePins
             var constraint = PlacementConstraint.Parse(text);
             var isById = constraint.Key.Equals(IdKey, StringComparison.OrdinalIgnoreCase);
             var namesLost = lost is null && !isById ? wasThere : constraint.Matches(lost ?? new Node { Id = lostId });
-            if (LostPins.CanPin(constraint) && namesLost && !alive.Any(constraint.Matches))
+            if (CanPin(constraint) && namesLost && !alive.Any(constraint.Matches))
             {
                 var next = isById ? $"{IdKey}=={target.Id}" : $"node.hostname=={target.Description.Hostname}";
                 yield return new MovedPin { ServiceId = service.Id, Former = text, Next = next };

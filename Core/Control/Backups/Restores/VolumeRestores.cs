@@ -11,9 +11,6 @@ namespace SwarmOrleans.Control.Backups;
 /// <summary>The decisions about restores from the backup target (BAK-5, BAK-6). Pure.</summary>
 public static class VolumeRestores
 {
-    /// <summary>Whether the leader still has work to do for it.</summary>
-    public static bool IsActive(VolumeRestore restore) => restore is { Stage: < Stage.Failed };
-
     /// <summary>A new row for a checked operation, without its snapshot.</summary>
     public static VolumeRestore For(StoreView view, VolumeOperation operation, string id)
     {
@@ -151,11 +148,6 @@ public static class VolumeRestores
         ReplacesUnfinished = true,
         Note = "the restore command was interrupted, and starts again",
     };
-
-    /// <summary>A restore of these claims that is not done; null if there is none.</summary>
-    internal static VolumeRestore? Unfinished(StoreView view, IReadOnlyCollection<VolumeClaim> claims) =>
-        view.All<VolumeRestore>().FirstOrDefault(
-            restore => restore.Stage != Stage.Done && claims.Any(claim => restore.ClaimIds.Contains(claim.Id)));
 
     /// <summary>Adds the end of a volume's restores to a transaction, and returns one of them, or null.</summary>
     internal static VolumeRestore? Cancel(StoreTransaction transaction, StoreView view, LocalVolumeRequest request)

@@ -45,7 +45,7 @@ internal static class MaintenanceChecks
         }
 
         var running = view.All<BackupRecord>().Where(record => record.IsRunning).Select(r => r.Id).ToHashSet();
-        foreach (var unit in running.Count == 0 ? [] : BackupUnits.WithBases(view))
+        foreach (var unit in running.Count == 0 ? [] : BaseBackups.WithAllUnits(view))
         {
             // The leader drives every backup.
             if (running.Contains(unit.Id) && (unit.NodeId == node.Id || node.Role == NodeRole.Manager))

@@ -97,8 +97,8 @@ public sealed class DeployedVolumeTests
         _world.Commit(new StoreTransaction().Update(task));
 
         var unit = BackupUnits.Of(_world.View).Single(unit => unit.IsVolume);
-        Assert.Equal(isMissing ? [declared] : [], NestedVolumeGuard.MissingFrom(_world.View, unit).Keys.ToList());
-        Assert.Empty(NestedVolumeGuard.MissingFrom(_world.View, unit with { Mode = BackupMode.Command }));
+        Assert.Equal(isMissing ? [declared] : [], BackupCommands.MissingFrom(_world.View, unit).Keys.ToList());
+        Assert.Empty(BackupCommands.MissingFrom(_world.View, unit with { Mode = BackupMode.Command }));
     }
 
     private static ServiceSpec SpecOf(string name, string mounts)

@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Store;
 using Outcome = SwarmOrleans.Contracts.RestoreProgress.Types.Outcome;
 using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
@@ -17,13 +18,14 @@ public static class BackupTrials
     /// <summary>The unit to try now, or null. The one that has waited longest comes first.</summary>
     public static BackupUnit? Next(StoreView view, DateTimeOffset now)
     {
-        var units = BackupUnits.WithBases(view);
+        var units = BaseBackups.WithAllUnits(view);
         var present = now.ToTimestamp();
         var due =
             from unit in units
             let record = view.Find<BackupRecord>(unit.Id)
             where record is { LastGood: not null } && IsWanted(unit) && IsCurrent(unit, record)
-            where IsDue(record, now) || FailedLoadsOf(view, unit).Any(at => at > record.Trial.EndedAt && at <= present)
+            where IsDue(record, now)
+                || FallbackBackups.FailedLoadsOf(view, unit).Any(at => at > record.Trial.EndedAt && at <= present)
             orderby record.Trial?.EndedAt.Seconds
             select unit;
         return due.FirstOrDefault(unit => RivalOf(view, unit, units, now) is null
@@ -34,7 +36,7 @@ public static class BackupTrials
     public static string? RivalOf(StoreView view, BackupUnit unit, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(unit);
-        return RivalOf(view, unit, BackupUnits.WithBases(view), now);
+        return RivalOf(view, unit, BaseBackups.WithAllUnits(view), now);
     }
 
     /// <summary>Whether the unit's backups get trials.</summary>
@@ -60,12 +62,6 @@ public static class BackupTrials
             select new StoreTransaction().Update(new BackupRecord(record) { RestoredAt = row.Progress.EndedAt });
     }
 
-    /// <summary>When real restores have failed to load one of the unit's dumps.</summary>
-    internal static IEnumerable<Timestamp> FailedLoadsOf(StoreView view, BackupUnit unit) => view.All<VolumeRestore>()
-        .Where(row => row is { IsLoadStarted: true, Progress: { Outcome: Outcome.Failed, EndedAt: not null } })
-        .Where(row => row.Progress.BackupOf == unit.Volume)
-        .Select(row => row.Progress.EndedAt);
-
     /// <summary>Why the last trial was skipped; null if it only gave way, or a restore has succeeded since.</summary>
     internal static string? ObstacleOf(BackupUnit unit, BackupRecord record)
     {
@@ -81,7 +77,7 @@ public static class BackupTrials
     private static string? RivalOf(StoreView view, BackupUnit unit, List<BackupUnit> units, DateTimeOffset now)
     {
         var settings = BackupWrites.TargetIn(view).Settings;
-        var isRestoring = view.All<VolumeRestore>().Where(VolumeRestores.IsActive)
+        var isRestoring = view.All<VolumeRestore>().Where(RestoreFacts.IsActive)
             .Any(row => row.TargetNodeId == unit.NodeId || row.Volume == unit.Volume);
         if (isRestoring)
         {

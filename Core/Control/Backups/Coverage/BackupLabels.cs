@@ -134,7 +134,6 @@ internal static class BackupLabels
 
         ValidateCommands(spec);
         DumpLabels.Validate(spec);
-        WalSources.Validate(spec);
         BackupLimits.Validate(spec, [.. EntriesOf(spec).Select(entry => Parse(entry.Word))]);
     }
 

@@ -26,7 +26,7 @@ public static class BackupProblems
             return symptoms;
         }
 
-        var units = BackupUnits.WithBases(view).FindAll(unit => unit.Mode != BackupMode.Off);
+        var units = BaseBackups.WithAllUnits(view).FindAll(unit => unit.Mode != BackupMode.Off);
         if (view.Find<BackupTarget>(BackupTarget.RowId) is { } target)
         {
             symptoms.AddRange(units.Select(unit => Of(view, unit, target.Settings, now)).OfType<Symptom>());
@@ -35,7 +35,7 @@ public static class BackupProblems
             symptoms.AddRange(units.Select(unit => WalProblems.Of(view, unit, units, now)).OfType<Symptom>());
             included.RemoveAll(unit => unit.Mode == BackupMode.Base);
             symptoms.AddRange(included.Select(unit => CoverageProblems.OfMountPoints(view, unit)).OfType<Symptom>());
-            symptoms.AddRange(included.Select(unit => DumpCoverage.ProblemOf(view, unit)).OfType<Symptom>());
+            symptoms.AddRange(included.Select(unit => DumpProblems.Of(view, unit)).OfType<Symptom>());
             symptoms.AddRange(included.Select(unit => LimitProblems.Of(view, unit)).OfType<Symptom>());
             return symptoms;
         }

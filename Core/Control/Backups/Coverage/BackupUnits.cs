@@ -31,9 +31,6 @@ public static class BackupUnits
         return units;
     }
 
-    /// <summary>Those, and then the units of base backups. These are no data of their own.</summary>
-    public static List<BackupUnit> WithBases(StoreView view) => [.. Of(view), .. BaseBackups.UnitsOf(view)];
-
     /// <summary>The repository that a user's name means.</summary>
     /// <exception cref="UseCaseException">It is no name of one.</exception>
     public static string RepositoryOf(string name)

@@ -178,7 +178,7 @@ public sealed class BackupWrites(ISwarmStore store)
         {
             RequireNoRehearsal(view);
             var transaction = new StoreTransaction().RequireUnchanged(TargetIn(view));
-            ids = [.. Select(BackupUnits.WithBases(view), names).Select(unit => unit.Id)];
+            ids = [.. Select(BaseBackups.WithAllUnits(view), names).Select(unit => unit.Id)];
             foreach (var id in ids)
             {
                 var stored = view.Find<BackupRecord>(id);
@@ -244,7 +244,7 @@ public sealed class BackupWrites(ISwarmStore store)
 
     private static void RequireNoRestore(StoreView view)
     {
-        if (view.All<VolumeRestore>().FirstOrDefault(VolumeRestores.IsActive) is { Volume: var volume })
+        if (view.All<VolumeRestore>().FirstOrDefault(RestoreFacts.IsActive) is { Volume: var volume })
         {
             throw UseCaseException.Precondition(
                 $"volume {volume} is being restored; wait, or run \"swarmctl volume cancel {volume}\"");

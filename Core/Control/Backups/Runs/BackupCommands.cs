@@ -31,7 +31,7 @@ public static class BackupCommands
                 Owner = unit.Owner,
                 Lineage = CopyIdentities.LineageOf(view.LocalVolumes.Copy(unit.NodeId, unit.Volume)?.Identity),
                 Mode = unit.Mode,
-                NestedVolumes = { NestedVolumeGuard.MissingFrom(view, unit) },
+                NestedVolumes = { MissingFrom(view, unit) },
             };
             var bind = BindUnits.SourceFor(view, unit, unit.NodeId);
             command.Items.Add(new BackupItem { Volume = unit.Volume, Snapshot = snapshot, Bind = bind });
@@ -117,7 +117,7 @@ public static class BackupCommands
         }
 
         OperationPlans.RequireUnlocked(view, unit.NodeId, unit.Volume);
-        if (VolumeRestores.Unfinished(view, unit.Claims) is not null)
+        if (RestoreFacts.Unfinished(view, unit.Claims) is not null)
         {
             throw UseCaseException.Precondition($"the restore of {unit.Title} has not been completed");
         }
@@ -127,4 +127,8 @@ public static class BackupCommands
             throw UseCaseException.Precondition(fault.Problem);
         }
     }
+
+    /// <summary>The image's volumes that a unit's snapshot lacks. A dump has its server's data anyway.</summary>
+    internal static Dictionary<string, string> MissingFrom(StoreView view, BackupUnit unit) =>
+        unit.Mode == BackupMode.Command ? [] : NestedVolumes.Below(view, unit.NodeId, unit.Claims);
 }

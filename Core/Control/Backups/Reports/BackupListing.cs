@@ -24,7 +24,7 @@ public static class BackupListing
             IsRecovering = recovery is { IsDone: false },
             IsRehearsal = recovery is { IsRehearsal: true },
         };
-        foreach (var unit in BackupUnits.WithBases(view))
+        foreach (var unit in BaseBackups.WithAllUnits(view))
         {
             var status = view.Find<BackupRecord>(unit.Id) ?? new BackupRecord { Id = unit.Id };
             var isScheduled = target is not null && unit.Exclusion.Length == 0 && !response.IsRehearsal;

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Backups;
@@ -83,7 +84,7 @@ public static class BackupQueue
 
     // A half-recovered state must not become the latest one.
     internal static bool IsBeingRestored(StoreView view, BackupUnit unit) => unit.IsVolume
-        ? VolumeRestores.Unfinished(view, unit.Claims) is not null
+        ? RestoreFacts.Unfinished(view, unit.Claims) is not null
         : view.Find<Recovery>(Recovery.RowId) is { IsDone: false };
 
     private static bool IsStateBehind(StoreView view, List<BackupUnit> volumes)
