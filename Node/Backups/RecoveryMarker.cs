@@ -46,6 +46,9 @@ internal sealed record RecoveryMarker
     /// <summary>The snapshots of the state that restic could not list.</summary>
     public IReadOnlyList<string>? UnreadableIds { get; init; }
 
+    /// <summary>What each volume loses if it is restored.</summary>
+    public IReadOnlyList<string>? Losses { get; init; }
+
     public static RecoveryMarker? Load(string stateDirectory) =>
         File.Exists(FileOf(stateDirectory)) ? JsonFile.Read<RecoveryMarker>(FileOf(stateDirectory)) : null;
 

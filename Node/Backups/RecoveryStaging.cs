@@ -8,6 +8,7 @@ using SwarmOrleans.Control.Networks;
 using SwarmOrleans.Daemon.Migrating;
 using SwarmOrleans.Restic;
 using SwarmOrleans.Security;
+using SwarmOrleans.Silo.OffsiteBackups;
 using SwarmOrleans.Silo.Restoring;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Backups;
@@ -136,6 +137,7 @@ internal sealed class RecoveryStaging(
         var address = Addresses.Advertised(options.Advertise ?? IPEndPoint.Parse(NodeCommand.DefaultListenAddress));
         var restores = seeded.All<VolumeRestore>().Where(restore => restore.IsRecovery).ToList();
         var binds = restores.Count(restore => restore.Bind is not null);
+        var losses = await new RecoveryLosses(store, repositories, time).ReadAsync(cancellationToken);
         var marker = new RecoveryMarker
         {
             Arguments = options.Arguments,
@@ -155,6 +157,7 @@ internal sealed class RecoveryStaging(
             UnlockKey = ClusterLocking.UnlockKeyOf(cluster)?.Text,
             BindMounts = [.. recovered.BindMounts.Order(StringComparer.Ordinal)],
             UnreadableIds = backups.UnreadableIds,
+            Losses = losses,
             IncompleteImages = [.. incomplete.Select(NameOf)],
         };
         marker.Save(_directory);

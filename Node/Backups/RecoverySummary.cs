@@ -23,6 +23,15 @@ internal static class RecoverySummary
             output.WriteLine($"Retired managers: {Join(recovery.RetiredNodes)}.");
         }
 
+        if (recovery.Losses is { Count: > 0 } losses)
+        {
+            output.WriteLine("Unless a disk with newer data has survived:");
+            foreach (var loss in losses)
+            {
+                output.WriteLine($"  {loss}.");
+            }
+        }
+
         // A shell would take the brackets of an IPv6 address for a pattern.
         var address = recovery.Address.StartsWith('[') ? $"'{recovery.Address}'" : recovery.Address;
         output.WriteLine();

@@ -4,7 +4,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.OffsiteBackups;
 
-/// <summary>Reads what exists of the volumes of a restore, from the target and the spools. It chooses nothing.</summary>
+/// <summary>Reads what exists of the volumes of a restore, from the target and the spools.</summary>
 internal sealed class CatalogReader(ISwarmStore store, TargetRepositories repositories, WalRestores wal)
 {
     private const int MaxReads = 4;
@@ -27,10 +27,10 @@ internal sealed class CatalogReader(ISwarmStore store, TargetRepositories reposi
     {
         var view = store.Current;
         var own = await ReadNameAsync(row, row.Progress?.BackupOf ?? row.Volume, wish, cancellationToken);
-        var names = row.IsRecovery ? [] : MovedDirectories.FormerPathsOf(view, row).Concat(EarlierVolumes.Of(view, row));
+        var names = MovedDirectories.FormerPathsOf(view, row).Concat(EarlierVolumes.Of(view, row));
         var earlier = new List<BackupCatalog>();
         var warnings = new List<string>();
-        foreach (var name in names)
+        foreach (var name in row.IsRecovery ? [] : names)
         {
             try
             {

@@ -24,7 +24,7 @@ internal sealed class Commands(Project project)
         return Shop.BeginAsync(request);
     }
 
-    /// <summary>Returns the rows of a restore or an undo as the user was shown them first; none for other lines.</summary>
+    /// <summary>Returns the rows of a restore or an undo as they were shown first; none for other lines.</summary>
     public async Task<List<VolumeRestore>> RunAsync(string line)
     {
         var words = new Words(line);

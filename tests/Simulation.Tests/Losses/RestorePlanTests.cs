@@ -40,7 +40,8 @@ public sealed class RestorePlanTests
         project.World.LocalVolumes.Content.Remove(place);
         project.World.LocalVolumes.Identities.Remove(place);
         await project.Shop.ReturnAsync(place.Server);
-        await project.Shop.UntilAsync("it is seen", () => project.View.LocalVolumes.Copy(place.Server, "db")!.IsMissing);
+        await project.Shop.UntilAsync(
+            "it is seen", () => project.View.LocalVolumes.Copy(place.Server, Project.Db)!.IsMissing);
 
         await project.Commands.RunAsync("volume restore db --from-backup latest");
 
@@ -122,9 +123,11 @@ public sealed class RestorePlanTests
         await project.Shop.BackUpAsync();
         var between = project.Database.Now;
         await project.Commands.RunAsync($"backup restore shop --before {mistake:O}");
-        var restored = project.World.Target.SnapshotsIn("volumes/uploads").FindLast(s => s.Time <= mistake.ToTimestamp());
+        var backups = project.World.Target.SnapshotsIn("volumes/uploads");
+        var restored = backups.FindLast(snapshot => snapshot.Time <= mistake.ToTimestamp());
+        var now = project.Database.Now;
 
-        var since = await project.Commands.PlanAsync($"backup restore shop --before {project.Database.Now:O} --only app");
+        var since = await project.Commands.PlanAsync($"backup restore shop --before {now:O} --only app");
         var back = await project.Commands.PlanAsync($"backup restore shop --before {between:O}");
         var latest = await project.Commands.PlanAsync("backup restore shop --only app");
 
@@ -132,7 +135,7 @@ public sealed class RestorePlanTests
         Assert.Equal(3, back[0].Plan.Warnings.Count(warning => warning.Contains("gets content that the restore of")));
         Assert.Contains(latest[0].Plan.Warnings, warning => warning.Contains(BackupNames.ShortId(restored)));
         Assert.Contains(project.Database.Point!.Notes, note => note.StartsWith("a restore has replaced what was"));
-        var listed = ContentHistory.Marked(project.View, "uploads", project.World.Target.SnapshotsIn("volumes/uploads"));
+        var listed = ContentHistory.Marked(project.View, Project.Uploads, backups);
         Assert.Equal([false, true], listed.TakeLast(2).Select(snapshot => snapshot.IsReplaced));
     });
 

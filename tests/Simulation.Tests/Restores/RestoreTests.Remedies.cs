@@ -77,7 +77,8 @@ public sealed partial class RestoreTests
             var backups = shop.World.Target.SnapshotsIn("volumes/files");
             await shop.RestoreAsync(new RestoreFromBackupRequest(Latest("files")) { Snapshot = backups[0].Id });
             var unit = BackupUnits.Of(shop.View).Single(each => each.Volume == "files");
-            Assert.Equal(backups[0].Time, LossForecasts.RecoveryPointOf(shop.View, unit, shop.World.Time.GetUtcNow()).Time);
+            var point = LossForecasts.RecoveryPointOf(shop.View, unit, shop.World.Time.GetUtcNow());
+            Assert.Equal(backups[0].Time, point.Time);
             await shop.LoseAsync("w02");
             var remedy = NodeProblems.Of(shop.View, shop.View.Find<Node>("w02"), shop.World.Time.GetUtcNow())
                 .Symptoms[0].Remedies.Single(remedy => remedy.Commands.Count > 0);

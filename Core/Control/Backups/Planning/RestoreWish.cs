@@ -68,10 +68,13 @@ public sealed class RestoreWish
         new(new StartRestoreRequest { Newest = true, Before = view.Find<Recovery>(Recovery.RowId)?.Before }, now);
 
     /// <summary>Says that a time of --before is in the future; null if it is not.</summary>
-    public static string? FutureOf(Timestamp? before, DateTimeOffset now) =>
-        before?.ToDateTimeOffset() > now + MaxSkew ? $"--before: {before!.ToDateTimeOffset():u} is in the future" : null;
+    public static string? FutureOf(Timestamp? before, DateTimeOffset now)
+    {
+        var time = before?.ToDateTimeOffset();
+        return time > now + MaxSkew ? $"--before: {time:u} is in the future" : null;
+    }
 
-    /// <summary>Whether a streamed database gets every commit that has arrived, unless a backup of it is named.</summary>
+    /// <summary>Whether a database gets every commit that has arrived, unless its backup is named.</summary>
     public bool WantsLastCommit(StoreView view, VolumeRestore row) =>
         Before is null && (Request.Newest || Request.LostNodeId.Length > 0 || VolumeKinds.IsLost(view, row));
 

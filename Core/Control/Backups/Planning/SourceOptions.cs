@@ -5,7 +5,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Backups;
 
-/// <summary>The sources that would do for one volume, before its project's other volumes are considered. Pure.</summary>
+/// <summary>The sources that would do for one volume, whatever its project's other volumes have. Pure.</summary>
 /// <param name="Candidates">Those of the name that it takes its backups from.</param>
 /// <param name="Snapshots">Oldest first. The last loses the least; the others are for the sake of a common run.</param>
 internal sealed record SourceOptions(RestoreCandidates Candidates, List<BackupSnapshot> Snapshots)
@@ -65,7 +65,10 @@ internal sealed record SourceOptions(RestoreCandidates Candidates, List<BackupSn
         RestoreCandidates candidates, List<RestoreCandidates> neighbours, RestoreWish wish, List<string> warnings)
     {
         var (row, choice, snapshots) = candidates;
-        var named = wish.Ids.Select(id => candidates.Named(id, neighbours)).OfType<BackupSnapshot>().Distinct().ToList();
+        var named = wish.Ids.Select(id => candidates.Named(id, neighbours))
+            .OfType<BackupSnapshot>()
+            .Distinct()
+            .ToList();
         if (named.Count > 1)
         {
             throw UseCaseException.Invalid($"--backup: {row.Title()} is named twice");

@@ -44,7 +44,7 @@ public sealed record VolumeSource(VolumeRestore Row, string BackupOf)
         _ => $"loses {WrittenSince(Snapshot)}",
     };
 
-    /// <summary>False for a copy of another volume's data, and for a source that is only filled in if missing.</summary>
+    /// <summary>False for a copy of another volume's data, and for a read-only bind mount.</summary>
     public bool HasLoss => !Row.IsReadOnly() && (Row.Progress?.BackupOf ?? Row.Volume) == Row.Volume;
 
     /// <summary>The data that a source lacks.</summary>

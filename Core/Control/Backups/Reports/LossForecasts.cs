@@ -47,7 +47,7 @@ public static class LossForecasts
         return point;
     }
 
-    /// <summary>Whether a unit is on a node. A task with the affinity "prefer" has started elsewhere, without it.</summary>
+    /// <summary>Whether a unit is on a node, or has failed over from it and started without its data.</summary>
     internal static bool WasOn(BackupUnit unit, string nodeId) =>
         unit.NodeId == nodeId || unit.Claims.Any(claim => claim.PreviousNodeId == nodeId && claim.Warning.Length > 0);
 

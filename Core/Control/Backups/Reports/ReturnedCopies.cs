@@ -7,7 +7,7 @@ using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
 
 namespace SwarmOrleans.Control.Backups;
 
-/// <summary>The problem of a copy that has what a restore lacks, as on a lost machine that has returned. Pure.</summary>
+/// <summary>The problem of a copy that has what a restore lacks, as on a returned machine. Pure.</summary>
 internal static class ReturnedCopies
 {
     // A node is DOWN at most this long after its last write.
@@ -64,7 +64,8 @@ internal static class ReturnedCopies
         var wasRunning = RestoreFacts.GroupOf(view, row)[0].Plan?.AnsweringNodeIds.Contains(row.SourceNodeId) == true;
         var end = wasRunning || progress.SourceDownAt is null ? ContentHistory.SwapOf(row) : progress.SourceDownAt;
         var time = end.ToDateTimeOffset() - restored.ToDateTimeOffset();
-        return ContentHistory.IsLastCommitOfLostNode(row) && !wasRunning && time <= DetectionTime ? TimeSpan.Zero : time;
+        var hasAllCommits = ContentHistory.IsLastCommitOfLostNode(row) && !wasRunning && time <= DetectionTime;
+        return hasAllCommits ? TimeSpan.Zero : time;
     }
 
     // An undo of only that volume leaves the others, and so loses less than that of the whole restore.

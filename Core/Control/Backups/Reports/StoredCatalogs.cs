@@ -3,7 +3,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Backups;
 
-/// <summary>Makes the catalogs of a restore from the store alone, for plans that must not read the target. Pure.</summary>
+/// <summary>Makes the catalogs of a restore from the store alone, without reading the target. Pure.</summary>
 internal static class StoredCatalogs
 {
     public static VolumeCatalog Of(StoreView view, VolumeRestore row)

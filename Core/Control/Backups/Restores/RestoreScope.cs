@@ -164,7 +164,8 @@ internal sealed class RestoreScope
             data.RemoveAll(row => !VolumeKinds.IsDatabase(_view, row));
             if (data.Count == 0)
             {
-                return UndoneMigrations.IsDue(_view, migration) ? migration.UndoneMigration!.DataTime : now.ToTimestamp();
+                var isDue = UndoneMigrations.IsDue(_view, migration);
+                return isDue ? migration.UndoneMigration!.DataTime : now.ToTimestamp();
             }
         }
 

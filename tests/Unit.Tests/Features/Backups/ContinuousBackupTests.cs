@@ -61,6 +61,19 @@ public sealed class ContinuousBackupTests : BackupWorldTest
     }
 
     [Theory]
+    [InlineData("backup restore shop --only db")]
+    [InlineData("backup undo shop --only db")]
+    public async Task OlderManager_IsNotSentOnly_WhichItWouldIgnore(string line)
+    {
+        Change<Node>("a", node => node.Role = NodeRole.Manager);
+        Change<Node>("a", node => node.Description.Capabilities.Remove(NodeCapabilities.PartialRestores.Name));
+
+        var refusal = await Assert.ThrowsAsync<Xunit.Sdk.TrueException>(() => CtlAsync(line));
+
+        Assert.Contains("restores of a part of a project", refusal.Message);
+    }
+
+    [Theory]
     [InlineData("a", "continuous-backups", "because node a needs a current swarmd")]
     [InlineData("a", "exec-enabled", "because node a has --disable-exec")]
     [InlineData("b", "continuous-backups", "b needs a current swarmd")]

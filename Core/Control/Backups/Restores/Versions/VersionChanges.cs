@@ -49,7 +49,8 @@ internal static class VersionChanges
     {
         var wanted = row.Snapshot.Wal.Server;
         var stream = ReplayRules.StreamsOf(view, row.Volume).Find(stream => row.ClaimIds.Contains(stream.ClaimId));
-        if (row.Progress.VersionChange is not null || stream?.Server is not { } present || present.Major == wanted.Major)
+        var isNoted = row.Progress.VersionChange is not null;
+        if (isNoted || stream?.Server is not { } present || present.Major == wanted.Major)
         {
             return;
         }
@@ -80,7 +81,7 @@ internal static class VersionChanges
         Next = next.Clone(),
     };
 
-    /// <summary>Lets files of another version in only while their service is stopped, and says what they need.</summary>
+    /// <summary>Refuses files of another version unless their service is stopped, and says what they need.</summary>
     public static void RequireStopped(Service? service, string gap, string verb, ServerVersion needed, RestorePlan plan)
     {
         var mount = needed.MountTarget.Length > 0 ? $"at {needed.MountTarget}" : "of that time";
