@@ -87,6 +87,7 @@ public static class PromotionRules
         : capability == NodeCapabilities.BackupChecks && BackupHealth.NeedsCapableManagers(view)
             ? "the swarm"
         : capability == NodeCapabilities.ContinuousBackups && WalSources.NeedCapableManagers(view) ? "the swarm"
+        : capability == NodeCapabilities.WalForks && WalFacts.HasInheritedRanges(view) ? "the swarm"
         : capability == NodeCapabilities.ReversibleMoves && MoveSwaps.Open(view).Any() ? "a volume move"
         : capability == NodeCapabilities.DatabaseUpgrades && UpgradeFacts.KeptSpecs(view).Any()
             ? "the swarm"

@@ -139,15 +139,20 @@ internal sealed class WalRestores(
         var spools = await ReadSpoolsAsync(readsSpools ? streams : [], [], awaited: null, cancellationToken);
         var uploads = await ReadAsync(volume, cancellationToken);
         var parts = new WalPoints(store.Current, streams, uploads, spools).PartsOf(point);
-        if (parts.Count == 0)
+        if (parts.Count > 0)
         {
-            var isSpoolSilent = streams.SelectMany(row => row.Chains).Any(chain => !spools.ContainsKey(chain.Id));
-            throw new NodeStreamException(
-                "a part of its WAL cannot be reached; repeat the command to see the last reachable point",
-                isTransient: readsSpools && isSpoolSilent);
+            return parts;
         }
 
-        return parts;
+        const string Remedy = "repeat the command to see the last reachable point";
+        var silent = streams.SelectMany(row => row.Chains).LastOrDefault(chain => !spools.ContainsKey(chain.Id));
+        if (readsSpools && silent is not null)
+        {
+            var node = store.Current.NodeName(silent.NodeId);
+            throw new NodeStreamException($"its receiver {node} does not answer; {Remedy}", isTransient: true);
+        }
+
+        throw UseCaseException.Precondition($"the target lacks a part of its WAL; {Remedy}");
     }
 
     private async Task<WalCatalog> ReadAsync(string volume, CancellationToken cancellationToken)

@@ -21,6 +21,9 @@ public enum WalEvent
     Move,
     Restore,
     Takeover,
+
+    /// <summary>A restore and then a takeover, while no base backup ends.</summary>
+    SecondLoss,
 }
 
 /// <summary>
@@ -95,6 +98,14 @@ internal sealed class WalFaults(Database database, int seed, bool hasFaults)
                 return await RestoreAsync();
             case WalEvent.Takeover:
                 return await TakeOverAsync();
+            case WalEvent.SecondLoss:
+                World.Wal.Replays.HoldsBases = true;
+                await RestoreAsync();
+                await database.UntilStreamingAsync();
+                await TakeOverAsync();
+                await database.UntilStreamingAsync();
+                World.Wal.Replays.HoldsBases = false;
+                return false;
             case WalEvent.Move:
                 Disturb();
                 await database.Operator.MoveAsync(_random.GetItems([.. World.Agents.Keys], 1)[0]);

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
+using SwarmOrleans.Control.Nodes;
 using SwarmOrleans.Control.Objects;
 
 namespace SwarmOrleans.Tests.Simulation.Continuous;
@@ -55,6 +56,8 @@ public sealed class WalForkTests
         await db.World.PauseAsync(12);
 
         Assert.True(db.Point!.IsStreaming, db.Describe());
+        var older = NodeCapabilities.All.Except([NodeCapabilities.WalForks]).Select(capability => capability.Name);
+        Assert.Contains("continue others", PromotionRules.AdmissionError(db.Shop.View, [.. older]));
         await db.Auditor.ReplayRangesAsync();
         var command = $"backup restore shop --before {meanwhile:O}";
         Assert.Equal(db.StateAt(meanwhile), await db.Operator.RestoreAsync(command));
