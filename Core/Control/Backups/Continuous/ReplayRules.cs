@@ -67,21 +67,6 @@ public static class ReplayRules
         plan.Warnings.AddRange(warnings.Select(warning => $"{row.Title()}: {warning}"));
     }
 
-    /// <summary>Restored data begins a new chain, which protects nothing until it has a base backup.</summary>
-    internal static void NoteInterruption(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
-    {
-        foreach (var row in rows)
-        {
-            var streams = StreamsOf(view, row.Volume).Where(stream => row.ClaimIds.Contains(stream.ClaimId));
-            if (streams.Any(stream => stream.OpenChain() is not null))
-            {
-                plan.NextSteps.Add(
-                    $"New commits in {row.Title()} have no continuous backup until \"swarmctl backup ls\" "
-                    + "shows that as streaming.");
-            }
-        }
-    }
-
     /// <summary>What a replay does not bring back.</summary>
     internal static IEnumerable<string> OmissionsOf(PostgresServer? server, BackupSnapshot? first)
     {

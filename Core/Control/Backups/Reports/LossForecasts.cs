@@ -76,9 +76,7 @@ public static class LossForecasts
         foreach (var unit in units)
         {
             var row = RowOf(view, unit, question.NodeId);
-            catalogs.Add(question.OnlyProven
-                ? StoredCatalogs.Proven(view, row, view.Find<BackupRecord>(unit.Id))
-                : StoredCatalogs.Of(view, row));
+            catalogs.Add(question.OnlyProven ? StoredCatalogs.Proven(view, row, unit) : StoredCatalogs.Of(view, row));
         }
 
         var request = new StartRestoreRequest { LostNodeId = question.NodeId, SkipsUnreadable = true };

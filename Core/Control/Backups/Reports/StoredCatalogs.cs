@@ -16,9 +16,10 @@ internal static class StoredCatalogs
     }
 
     /// <summary>Without earlier volumes, and without the backups that a verification or a trial has failed.</summary>
-    public static VolumeCatalog Proven(StoreView view, VolumeRestore row, BackupRecord? record)
+    public static VolumeCatalog Proven(StoreView view, VolumeRestore row, BackupUnit unit)
     {
-        var all = CatalogOf(view, row.Volume, BindUnits.OwnersOf(row));
+        var record = view.Find<BackupRecord>(unit.Id);
+        var all = CatalogOf(view, row.Volume, [unit.Owner]);
         return new VolumeCatalog(row, all with { Scheduled = [.. all.Scheduled.Where(IsUsable)] });
 
         bool IsUsable(BackupSnapshot snapshot)

@@ -209,7 +209,6 @@ public static class RestoreRows
         }
 
         NestedVolumeGuard.CheckBackups(view, rows, plan);
-        ReplayRules.NoteInterruption(view, rows, plan);
         foreach (var migration in services.Where(entry => entry.IsMigration))
         {
             if (migration.IsUndone && rows[0].Progress.Source != Source.Archive)
