@@ -36,11 +36,25 @@ internal sealed class ExecProcess(IExecOperations engine, string id, Multiplexed
 
     protected override Task ResizeAsync(ContainerResizeParameters size, CancellationToken cancellationToken) => engine.ResizeExecTtyAsync(id, size, cancellationToken);
 
-    // The Engine API cannot signal an exec. The runtime makes it the leader of a process group.
+    // The Engine API cannot signal an exec. The runtime makes it the leader of a session and a process group.
     protected override async Task KillAsync(int signal, CancellationToken cancellationToken)
     {
-        if (await InspectUntilAsync(e => e.Pid > 0 || e.ExitCode is not null, cancellationToken) is { Running: true } exec
-            && !(ContainerChannels.IsVisible(exec.Pid, exec.ContainerID) && UnixSignals.SendToGroup((int)exec.Pid, signal)))
+        var exec = await InspectUntilAsync(e => e.Pid > 0 || e.ExitCode is not null, cancellationToken);
+        if (!exec.Running)
+        {
+            return;
+        }
+
+        var isVisible = ContainerChannels.IsVisible(exec.Pid, exec.ContainerID);
+        if (isVisible && CommandEnding.IsNeededIn(exec.ContainerID))
+        {
+            if (!await CommandEnding.SignalAsync((int)exec.Pid, signal).WaitAsync(cancellationToken))
+            {
+                throw new TaskException(
+                    "cannot signal the command, which is still running: without ptrace, that could crash PostgreSQL");
+            }
+        }
+        else if (!isVisible || !UnixSignals.SendToGroup((int)exec.Pid, signal))
         {
             throw new TaskException("cannot signal the command, which may still be running: swarmd must run as root, in the Docker engine's PID namespace");
         }

@@ -34,6 +34,8 @@ internal static partial class UnixSignals
         return Names.TryGetValue(name, out number) ? number : null;
     }
 
+    public static bool Send(int process, int signal) => SysKill(process, signal) == 0;
+
     public static bool SendToGroup(int processGroup, int signal) => SysKill(-processGroup, signal) == 0;
 
     [LibraryImport("libc", EntryPoint = "kill")]

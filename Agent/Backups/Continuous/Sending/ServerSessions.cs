@@ -17,7 +17,7 @@ internal sealed class ServerSessions(IBackupContainers containers, TimeProvider 
     /// <summary>Runs wal-server.sh.</summary>
     public async Task<WalReply> DescribeAsync(string taskId, string script, CancellationToken cancellationToken)
     {
-        // It is not cancelled with the stream: a server that is PID 1 takes a killed orphan for a crashed backend.
+        // The script changes the server's settings, so it is not cancelled with the stream.
         using var timeout = new CancellationTokenSource(Limit, time);
         var shell = new ContainerShell((spec, stop) => containers.ExecAsync(taskId, spec, stop));
         try
