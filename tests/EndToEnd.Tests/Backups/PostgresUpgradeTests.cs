@@ -182,6 +182,42 @@ public sealed class PostgresUpgradeTests : BackupLabTest
         Assert.StartsWith("15\n15", await SqlAsync("table earlier; show server_version"));
     }
 
+    [Fact]
+    public async Task UpgradeFrom14_KeepsTheOwnerAndThePrivilegesOfTheSchemaPublic()
+    {
+        var next = DatabaseImages.Postgres18 with { Name = "postgres:18" };
+        await StartAsync(new LabOptions { Hosts = 1, Images = [ServerImages.Postgres14, next] });
+        await CtlAsync(
+            "service create --name shop_db --image postgres14 --pull-policy never --detach=false "
+            + $"--env POSTGRES_PASSWORD=secret --mount type=volume,src=db,dst={Data}");
+        await UntilListeningAsync(Host);
+        await InsideAsync("""
+            psql -U postgres -v ON_ERROR_STOP=1 <<'SQL'
+            create user app; create database shop; grant all on database shop to app;
+            create database locked owner app; create database owned; create database remade;
+            \c locked
+            revoke create on schema public from public;
+            \c owned
+            alter schema public owner to app;
+            \c remade
+            drop schema public; create schema public authorization app; grant usage on schema public to public;
+            SQL
+            """);
+        const string Schemas = """
+            for name in template1 shop locked owned remade; do
+              psql -U postgres -At $name -c "select nspowner::regrole, array(select unnest(nspacl)::text order by 1)
+                from pg_namespace where nspname = 'public'"
+            done
+            """;
+        var before = await InsideAsync(Schemas);
+
+        await RunAsync(Host, $"{Upgrade} --image postgres:18");
+
+        Assert.StartsWith("18", await SqlAsync("show server_version"));
+        Assert.Equal(before, await InsideAsync(Schemas));
+        await InsideAsync("psql -U app shop -c 'create table orders ()'");
+    }
+
     private async Task AssertRefusalsAsync()
     {
         await SqlAsync("create subscription feed connection '' publication p with (connect = false, slot_name = none)");

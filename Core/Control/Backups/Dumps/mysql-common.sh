@@ -113,6 +113,9 @@ load() {
   empty_server
   # A blob has twice its size in the dump. A session keeps the limit that it has begun with.
   packet_limit=$(query 'select @@global.max_allowed_packet; set global max_allowed_packet = 1073741824')
+  # With a binary log, even root could not create a function that is not declared deterministic.
+  trusts_functions=$(query 'select @@global.log_bin_trust_function_creators;
+    set global log_bin_trust_function_creators = 1')
   # The shell may lack pipefail.
   result=$(frame_dump | run_client --binary-mode --comments --max-allowed-packet=1G)
   [ "$result" = loaded ] || fail "the client has not reached the end of the dump"
@@ -121,7 +124,8 @@ load() {
 frame_dump() {
   printf '%s\n' "set global max_allowed_packet = $packet_limit;"
   adapt_dump &&
-    printf '%s\n' "commit; set global read_only = $read_only; $resume_events flush engine logs; select 'loaded';"
+    printf '%s\n' "commit; set global log_bin_trust_function_creators = $trusts_functions;" \
+      "set global read_only = $read_only; $resume_events flush engine logs; select 'loaded';"
 }
 
 # Takes the dump's first lines off the input, and sets source_version to the version that they name.

@@ -103,13 +103,37 @@ create_location() {
   [ -n "$holder" ] && mkdir -p "$1" && chown "$(stat -c %u:%g "$directory")" "$1"
 }
 
+# Before version 15, pg_dump leaves out who owns the schema public, and that it was created anew without the default
+# privileges. This prints the statements for such a database as a comment, in hexadecimal.
+print_public_schemas() {
+  query_each "select '-- public ' || md5(current_database()) || ' ' || encode(convert_to(
+      format('alter schema public owner to %I;', pg_get_userbyid(nspowner))
+      || case oid when 2200 then '' else 'revoke all on schema public from public;' end, 'UTF8'), 'hex')
+    from pg_namespace where nspname = 'public' and (oid <> 2200 or nspowner <> 10)
+    and current_setting('server_version_num')::int < 150000"
+}
+
+# The grants of such a dump start from the schema public of its time, in which every role could create objects.
+print_public_reset() {
+  case $source_version in 9.* | 1[0-4] | 1[0-4][!0-9]*) ;; *) return 0 ;; esac
+  printf '%s ' "do \$\$ begin if exists (select from pg_namespace where nspname = 'public') then" \
+    "alter schema public owner to current_user; grant all on schema public to public;" \
+    "execute convert_from(decode(case md5(current_database()) $public_schemas when '' then '' else '' end, 'hex')," \
+    "'UTF8'); end if; end \$\$;"
+}
+
 # TimescaleDB must be of the dump's version, and in its restore mode until its database is complete.
 adapt_databases() {
   create="execute 'create extension if not exists timescaledb schema \\1' || (case md5(current_database())"
   create="$create $timescale_versions when '' then '' else '' end)"
   finish="execute coalesce((select format('select %s.timescaledb_post_restore()', extnamespace::regnamespace)"
   finish="$finish from pg_extension where extname = 'timescaledb'), 'select')"
+  # The first database has been connected to already.
+  reset=$(print_public_reset)
+  printf '%s\n' "$reset"
   sed -e '/^COPY .* FROM stdin;$/,/^\\\.$/b' \
+    -e "${reset:+/^\\\\connect /a\\
+$reset}" \
     -e "s/^\\(DROP DATABASE postgres\\);\$/\\1$force;/" \
     -e "s/^\\(SELECT pg_catalog.set_config('search_path', '\\)\\(', false);\\)\$/\\1$search_path\\2/" \
     -e "/^CREATE EXTENSION IF NOT EXISTS timescaledb WITH SCHEMA /{" \
@@ -125,6 +149,8 @@ adapt_dump() {
   own_settings=
   superusers=
   timescale_versions=
+  public_schemas=
+  source_version=$dump_version
   while IFS= read -r line; do
     case $line in
       "ALTER ROLE "*" PASSWORD 'md5"*) accept_md5 || return ;;
@@ -136,6 +162,11 @@ adapt_dump() {
         pair=${line#-- timescaledb }
         timescale_versions="$timescale_versions when '${pair% *}' then ' version ''${pair#* }'' '"
         ;;
+      "-- public "*)
+        pair=${line#-- public }
+        public_schemas="$public_schemas when '${pair% *}' then '${pair#* }'"
+        ;;
+      "-- Dumped by pg_dump version "*) source_version=${line#*version } ;;
     esac
     case $line in
       "DROP ROLE IF EXISTS $self;" | "DROP ROLE $self;" | "CREATE ROLE $self;") continue ;;
@@ -152,6 +183,15 @@ adapt_dump() {
     printf '%s\n' "$allow_writes" 'select pg_reload_conf();' "$own_settings" 'checkpoint;' '\echo loaded'
 }
 
+# Dumps have \restrict since the patch releases of August 2025, and an earlier psql rejects it.
+run_dump() {
+  if run_psql -d postgres -c '\restrict probe' < /dev/null > /dev/null 2>&1; then
+    run_psql -d postgres -o /dev/null
+  else
+    sed '/^\\\(un\)\{0,1\}restrict [0-9A-Za-z]*$/d' | run_psql -d postgres -o /dev/null
+  fi
+}
+
 load() {
   self=$(query 'select quote_ident(current_user)')
   rules_file=$(query 'show hba_file')
@@ -164,7 +204,7 @@ load() {
   refuse_writes
   empty_server
   # The shell may lack pipefail.
-  result=$(adapt_dump "$@" | run_psql -d postgres -o /dev/null 2>&1) || case $result in
+  result=$(adapt_dump "$@" | run_dump 2>&1) || case $result in
     *"ERROR:  "[fot]*" does not exist"* | *"ERROR:  relation "*" does not exist"*)
       fail "$result; if a function names it without its schema, set the label swarmorleans.backup-search-path: public"
       ;;
@@ -194,6 +234,7 @@ case $action in
     [ -z "$closed" ] || fail "pg_dumpall would leave out $closed; set ALLOW_CONNECTIONS true, with CONNECTION LIMIT 0"
     query_each "select '-- timescaledb ' || md5(current_database()) || ' ' || extversion from pg_extension
       where extname = 'timescaledb'"
+    print_public_schemas
     exec pg_dumpall --no-password --clean --if-exists
     ;;
   load) load "$@" ;;

@@ -5,6 +5,8 @@ internal static class DumpCases
 {
     private const string Preload = "postgres -c shared_preload_libraries=timescaledb";
 
+    private const string CreateIsDenied = "'create table later ()' 2>&1 | grep 'permission denied for schema'";
+
     private const string Floats = """
         create table exact (f float); insert into exact values (0.1), (null);
         create table `it's` (f float, g float); insert into `it's` values (1, 1234567);
@@ -101,6 +103,24 @@ internal static class DumpCases
                 """,
             Check = "mysql -psecret shop -Ne 'select unit(), @@event_scheduler; create database initial' | grep ON",
         },
+        ["mysql-function"] = new(ServerImages.MySql, "mysql")
+        {
+            Sql = """
+                create table orders (id int);
+                insert into orders with recursive s(n) as (select 1 union select n + 1 from s where n < 100) table s;
+                set global log_bin_trust_function_creators = 1; create function unit() returns int return 1;
+                """,
+            Check = "mysql -psecret shop -Ne 'select unit() + @@log_bin_trust_function_creators' | grep -x 1",
+        },
+
+        // The later image also lacks the command \restrict, which the dump has.
+        ["public-of-14"] = new(ServerImages.Postgres14)
+        {
+            LaterImage = ServerImages.UnpatchedPostgres17,
+            Sql = Postgres.Sql + "\n\\c postgres\nrevoke create on schema public from public;\n\\c shop",
+            Check = $"psql -U app shop -c 'create table later ()' && psql -U app postgres -c {CreateIsDenied}",
+        },
+        ["public-of-15"] = Postgres with { Check = $"psql -U app shop -c {CreateIsDenied}" },
         ["md5"] = new(ServerImages.Postgres13) { LaterImage = ServerImages.Postgres17 },
         ["downgraded"] = new(ServerImages.Postgres17)
         {

@@ -23,12 +23,12 @@ internal static class ServerImages
 
     private static readonly string Artifacts = Path.Combine(BuiltPrograms.Repository, "artifacts");
 
-    public static LabImage Postgres13 { get; } = DatabaseImages.Postgres with
-    {
-        Name = "postgres13",
-        Programs = [.. DatabaseImages.Postgres18.Programs.Select(To13)],
-        Files = [.. DatabaseImages.Postgres18.Files.Select(To13)],
-    };
+    public static LabImage Postgres13 { get; } = CondaPostgres("13");
+
+    public static LabImage Postgres14 { get; } = CondaPostgres("14");
+
+    /// <summary>The last release of 17 whose psql lacks \restrict.</summary>
+    public static LabImage UnpatchedPostgres17 { get; } = CondaPostgres("17.5");
 
     /// <summary>With TimescaleDB, pgvector and the contributed extensions.</summary>
     public static LabImage Postgres17 { get; } = DebianPostgres(17);
@@ -56,7 +56,17 @@ internal static class ServerImages
         Scripts = new Dictionary<string, string> { [EntryPoint] = StartMySql },
     };
 
-    private static string To13(string path) => path.Replace("postgres-18", "postgres-13", StringComparison.Ordinal);
+    private static LabImage CondaPostgres(string version)
+    {
+        return DatabaseImages.Postgres with
+        {
+            Name = $"postgres{version}",
+            Programs = [.. DatabaseImages.Postgres18.Programs.Select(Moved)],
+            Files = [.. DatabaseImages.Postgres18.Files.Select(Moved)],
+        };
+
+        string Moved(string path) => path.Replace("postgres-18", $"postgres-{version}", StringComparison.Ordinal);
+    }
 
     private static LabImage DebianPostgres(int major) => DatabaseImages.Postgres with
     {
