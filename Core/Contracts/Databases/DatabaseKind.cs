@@ -10,7 +10,11 @@ internal sealed partial class DatabaseKind
     public static DatabaseKind Postgres { get; } = new()
     {
         Programs = ["postgres", "postmaster", "pg_ctl"],
-        Images = ["postgres", "postgis", "timescaledb", "pgvector", "pgvecto-rs", "pgrouting", "pgautoupgrade"],
+        Images =
+        [
+            "postgres", "postgis", "timescaledb", "timescaledb-ha", "pgvector", "pgvecto-rs", "pgrouting",
+            "pgautoupgrade",
+        ],
         ImageVariables = [PostgresData],
         DataFlags = ["-D", "--pgdata", "data_directory"],
         DataVariable = PostgresData,
@@ -74,13 +78,13 @@ internal sealed partial class DatabaseKind
     public static bool IsInAnyHome(string path) =>
         All.Any(kind => kind.Home is { } home && $"{path}/".StartsWith($"{home}/", StringComparison.Ordinal));
 
-    /// <summary>Whether a mount at this path has the data of some version of the official image.</summary>
+    /// <summary>Whether a mount at this path has the data of the official image, or of timescaledb-ha.</summary>
     public bool IsUsualMount(string target)
     {
         var path = LocalMounts.Normalize(target);
         return path == Home || (this == Postgres && PostgresMount().IsMatch(path));
     }
 
-    [GeneratedRegex("^/var/lib/postgresql/(data|[0-9]+(/docker)?)$")]
+    [GeneratedRegex("^(/var/lib/postgresql/(data|[0-9]+(/docker)?)|/home/postgres/pgdata(/data)?)$")]
     private static partial Regex PostgresMount();
 }

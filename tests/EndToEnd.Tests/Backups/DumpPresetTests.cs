@@ -139,6 +139,38 @@ public sealed class DumpPresetTests : BackupLabTest
             """));
     }
 
+    [Fact]
+    public async Task ImageWithTheNameAndPathsOfTimescaleHa_IsStreamedWithoutALabel()
+    {
+        const string Programs = "/usr/lib/postgresql/15/bin";
+        var image = DatabaseImages.Postgres with
+        {
+            Name = "timescale/timescaledb-ha:pg15",
+            Programs = [.. LabImage.Postgres.Programs, $"{Programs}/pg_basebackup", $"{Programs}/pg_receivewal"],
+            Instructions =
+            [
+                "ENV PGDATA=/home/postgres/pgdata/data", "STOPSIGNAL SIGINT",
+                """ENTRYPOINT ["/bin/docker-entrypoint.sh"]""", """CMD ["postgres"]""",
+            ],
+        };
+        await StartAsync(new LabOptions { Hosts = 1, Images = [image] }, "restic");
+        await DeployAsync($$"""
+            services:
+              db:
+                image: {{image.Name}}
+                restart: always
+                environment: {POSTGRES_PASSWORD: secret}
+                volumes: ["db:/home/postgres/pgdata", "logs:/home/postgres/pg_log"]
+            volumes: {db: , logs: }
+            """);
+        await UntilListeningAsync(Hosts[0]);
+        Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
+
+        await EnableAsync("--continuous");
+
+        await Hosts[0].UntilPrintsAsync("swarmctl backup ls", @"shop_db .* to now");
+    }
+
     private static Task<string> SqlAsync(Host host, string client, string sql) =>
         host.InsideAsync("shop_db", $"{client} <<'SQL'\n{sql}\nSQL");
 
