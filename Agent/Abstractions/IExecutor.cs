@@ -34,6 +34,10 @@ public interface IExecutor : IAsyncDisposable
     Task<string?> CheckSuccessorAsync(SwarmTask task, ContainerSpec successor, CancellationToken cancellationToken) =>
         Task.FromResult<string?>(null);
 
+    /// <summary>The databases of a running PostgreSQL that sort with a library; null if it does not tell now.</summary>
+    Task<IReadOnlyList<DatabaseCollation>?> ReadCollationsAsync(SwarmTask task, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<DatabaseCollation>?>([]);
+
     /// <summary>A controller for a task, which may be running already from before a restart of the agent.</summary>
     /// <param name="task">The task, its templates expanded.</param>
     /// <param name="files">Its secrets and configs; the controller writes them when it prepares the task, they are removed at its end.</param>

@@ -27,6 +27,7 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
     private readonly DiskFlush _disk = new(directory, time);
     private readonly HostChecks _host = new(root: "");
     private readonly ReplacedBinds _binds = new(HostSources.Local, "/proc");
+    private readonly CollationWatch _collations = new(executor.ReadCollationsAsync, time);
     private SessionMessage? _order;
 
     /// <summary>Queues the message's diagnostic request, if any.</summary>
@@ -63,8 +64,11 @@ public sealed partial class NodeDiagnostics(IExecutor executor, SecurityConfig s
                 var binds = Task.Run(
                     () => _binds.FindAsync(worker?.ServiceTasks() ?? [], withFiles: false, cancellationToken),
                     cancellationToken);
+                var running = (worker?.ServiceTasks() ?? []).Where(task => task.Status.State == TaskState.Running);
+                var collations = _collations.FindMismatchesAsync([.. running.Select(t => t.Task)], cancellationToken);
                 var report = await RunChecksAsync(order, message.Managers.Select(m => m.Peer), manager, cancellationToken);
                 report.ForeignContainers.AddRange(await foreign);
+                report.CollationMismatches.AddRange(await collations);
                 if (await binds.WithinAsync(CheckTimeout, time, cancellationToken))
                 {
                     report.ReplacedBinds.AddRange(await binds);

@@ -27,7 +27,8 @@ offsite_backups() {
 }
 backup_dumps() {
   tests/unpack-mariadb.sh artifacts/mariadb &&
-    end_to_end -showLiveOutput -class '*.DumpExampleTests' -class '*.DumpCommandTests' -method- '*.EarlierRelease_*'
+    end_to_end -showLiveOutput -class '*.DumpExampleTests' -class '*.DumpCommandTests' \
+      -class '*.EndedCommandTests' -method- '*.EarlierRelease_*'
 }
 backup_presets() {
   tests/unpack-mariadb.sh artifacts/mariadb &&
@@ -40,6 +41,8 @@ backup_table() {
     tests/unpack-root.sh artifacts/roots/postgres-17 trixie postgresql-17{,-timescaledb,-pgvector} &&
     tests/unpack-root.sh artifacts/roots/postgres-18 forky postgresql-18{,-timescaledb} &&
     micromamba create -qy -p "$PWD/artifacts/postgres-13" -c conda-forge postgresql=13 &&
+    micromamba create -qy -p "$PWD/artifacts/postgres-14" -c conda-forge postgresql=14 &&
+    micromamba create -qy -p "$PWD/artifacts/postgres-17.5" -c conda-forge postgresql=17.5 &&
     micromamba create -qy -p "$PWD/artifacts/mysql" -c conda-forge mysql-server=8 mysql-client=8 &&
     end_to_end -showLiveOutput -class '*.TrialTableTests'
 }
@@ -54,7 +57,9 @@ backup_upgrade() {
 }
 postgres_upgrade() {
   micromamba create -qy -p "$PWD/artifacts/postgres-18" -c conda-forge postgresql=18 &&
-    end_to_end -showLiveOutput -class '*.PostgresUpgradeTests'
+    micromamba create -qy -p "$PWD/artifacts/postgres-14" -c conda-forge postgresql=14 &&
+    tests/unpack-root.sh artifacts/roots/trixie trixie libc-bin &&
+    end_to_end -showLiveOutput -class '*.PostgresUpgradeTests' -class '*.MovedTagTests'
 }
 continuous() {
   micromamba create -qy -p "$PWD/artifacts/postgres-13" -c conda-forge postgresql=13 &&

@@ -7,11 +7,18 @@ using ContainerSpec = SwarmOrleans.Contracts.ContainerSpec;
 
 namespace SwarmOrleans.Agent.Backups;
 
-/// <summary>Asks an image for its version and entry point, in a container without mounts or a network.</summary>
+/// <summary>Asks an image for its versions and entry point, in a container without mounts or a network.</summary>
 internal sealed class ImageProbe(DockerClient client, IsolatedContainers containers, TimeProvider time)
 {
     private const string EntryPoint = "docker-entrypoint.sh";
-    private const string Script = "postgres --version; cat \"$(command -v \"$ENTRY_POINT\")\" || true";
+    private const string Script = """
+        postgres --version
+        echo "library=$(getconf GNU_LIBC_VERSION || { ls /lib/ld-musl-* > /dev/null && echo musl; })"
+        echo "release=$(. /etc/os-release && echo "$VERSION_CODENAME")"
+        cat "$(command -v "$ENTRY_POINT")" || true
+        """;
+
+    private const int MaxValueLength = 32;
     private const long MemoryBytes = 128 << 20;
     private const long MaxProcesses = 64;
 
@@ -57,7 +64,15 @@ internal sealed class ImageProbe(DockerClient client, IsolatedContainers contain
         return new PostgresImage(major, LocalMounts.Normalize(data), [.. volumes])
         {
             StartsPlainly = command[0] == "postgres" || (isOfficial && command is [_, "postgres" or ['-', ..], ..]),
+            Library = ValueIn(output, "library="),
+            Release = ValueIn(output, "release="),
         };
+    }
+
+    private static string ValueIn(string output, string key)
+    {
+        var line = Array.Find(output.Split('\n'), line => line.StartsWith(key, StringComparison.Ordinal)) ?? key;
+        return string.Concat(line[key.Length..].Take(MaxValueLength).Where(c => !char.IsControl(c)));
     }
 
     private static bool IsSearchPath(string variable) => variable.StartsWith("PATH=", StringComparison.Ordinal);

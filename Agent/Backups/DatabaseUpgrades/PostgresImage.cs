@@ -13,6 +13,12 @@ internal sealed partial record PostgresImage(uint Major, string Data, IReadOnlyL
     /// <summary>Nothing that could convert the data runs before the server.</summary>
     public bool StartsPlainly { get; init; }
 
+    /// <summary>Its C library, such as "glibc 2.36" or "musl"; empty if it does not tell.</summary>
+    public string Library { get; init; } = "";
+
+    /// <summary>The code name of its distribution's release, such as "bookworm"; empty for none.</summary>
+    public string Release { get; init; } = "";
+
     /// <summary>Of a PG_VERSION file, or of what "postgres --version" prints.</summary>
     public static uint? MajorIn(string? text) =>
         uint.TryParse(Version().Match(text ?? "").Groups[1].Value, out var major) ? major : null;

@@ -7,7 +7,9 @@ namespace SwarmOrleans.Agent.Backups;
 /// <param name="task">The running server.</param>
 /// <param name="data">Its data directory.</param>
 /// <param name="readAsync">Reads one of its files; null if it cannot.</param>
-internal sealed class SuccessorCheck(SwarmTask task, string data, Func<string, Task<string?>> readAsync)
+/// <param name="library">Judges a successor of the same version on the same data.</param>
+internal sealed class SuccessorCheck(
+    SwarmTask task, string data, Func<string, Task<string?>> readAsync, LibraryCheck library)
 {
     private readonly ContainerSpec _running = task.Spec.Container;
 
@@ -20,9 +22,14 @@ internal sealed class SuccessorCheck(SwarmTask task, string data, Func<string, T
             return null;
         }
 
-        if (await MajorAtAsync(data) is not { } major || await probeAsync() is not { StartsPlainly: true } image)
+        if (await MajorAtAsync(data) is not { } major || await probeAsync() is not { } image)
         {
             return null;
+        }
+
+        if (!image.StartsPlainly)
+        {
+            return image.Major == major && image.Data == data ? await library.FindRefusalAsync(next, image) : null;
         }
 
         if (image.HolderOf(next, image.Data) is { } holder)
@@ -36,7 +43,9 @@ internal sealed class SuccessorCheck(SwarmTask task, string data, Func<string, T
             if (await MajorAtAsync(path) is { } found)
             {
                 var cause = $"cannot open the data of version {found}";
-                return found == image.Major ? null : Refusal(cause, major, image, own);
+                return found == image.Major
+                    ? await library.FindRefusalAsync(next, image)
+                    : Refusal(cause, major, image, own);
             }
         }
 

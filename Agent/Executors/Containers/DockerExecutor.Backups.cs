@@ -20,6 +20,7 @@ public sealed partial class DockerExecutor
     {
         ArgumentNullException.ThrowIfNull(volumes);
         var containers = new DockerBackupContainers(_engine.Client, disablesExec);
+        _taskContainers = containers;
         var watchdogs = new WatchdogLauncher(DaemonLauncher.ProgramLine(), engineSocket, time);
         var journal = Path.Combine(workerDirectory, "paused-containers");
         var pauser = new ContainerPauser(containers, watchdogs, _engine.BackupPauses, journal, time, logger);

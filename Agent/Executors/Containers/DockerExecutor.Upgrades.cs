@@ -10,6 +10,10 @@ namespace SwarmOrleans.Agent.Executors;
 /// <content>Connects the engine with database upgrades, and with the check that asks for one.</content>
 public sealed partial class DockerExecutor
 {
+    private static readonly TimeSpan CollationsLimit = TimeSpan.FromSeconds(30);
+
+    private IBackupContainers? _taskContainers;
+
     /// <summary>Where the agent writes the secrets and configs of tasks.</summary>
     public string FilesDirectory { get; set; } = "";
 
@@ -33,24 +37,41 @@ public sealed partial class DockerExecutor
 
         var data = DatabaseServers.DataOf(running.Command, running)
             ?? running.Variables.GetValueOrDefault(DatabaseKind.PostgresData);
-        return data is null
-            ? null
-            : await new SuccessorCheck(task, data, ReadAsync).FindRefusalAsync(successor, ProbeAsync);
+        if (data is null)
+        {
+            return null;
+        }
+
+        var library = new LibraryCheck(task, ProbeRunningAsync, () => ReadCollationsAsync(task, cancellationToken));
+        return await new SuccessorCheck(task, data, ReadAsync, library)
+            .FindRefusalAsync(successor, () => ProbeAsync(successor, FindSuccessorAsync));
 
         Task<string?> ReadAsync(string path) => programs.ReadTextAsync(id, path, cancellationToken);
 
-        async Task<PostgresImage?> ProbeAsync()
+        Task<PostgresImage?> ProbeRunningAsync() => ProbeAsync(task.Spec.Container, _ => FindRunningAsync());
+
+        // Its tag may stand for the successor by now.
+        async Task<string> FindRunningAsync() =>
+            (await Errors.TranslateAsync(() => _engine.Client.Containers.InspectContainerAsync(id, cancellationToken)))
+            .Image;
+
+        // The engine may have the image under the name of its copy in the store.
+        Task<string> FindSuccessorAsync(ContainerSpec present)
+        {
+            if (present.PullPolicy != ContainerSpec.Types.PullPolicy.Never)
+            {
+                present.PullPolicy = ContainerSpec.Types.PullPolicy.Missing;
+            }
+
+            return _engine.Images.RunAsync(present, taskId: "", cancellationToken);
+        }
+
+        async Task<PostgresImage?> ProbeAsync(ContainerSpec spec, Func<ContainerSpec, Task<string>> findImageAsync)
         {
             try
             {
-                // The engine may have the image under the name of its copy in the store.
-                var present = successor.Clone();
-                if (present.PullPolicy != ContainerSpec.Types.PullPolicy.Never)
-                {
-                    present.PullPolicy = ContainerSpec.Types.PullPolicy.Missing;
-                }
-
-                present.Image = await _engine.Images.RunAsync(present, taskId: "", cancellationToken);
+                var present = spec.Clone();
+                present.Image = await findImageAsync(present);
                 var probe = new ImageProbe(_engine.Client, Isolated, TimeProvider.System);
                 return await Errors.TranslateAsync(() => probe.RunAsync(present, task.Id, cancellationToken));
             }
@@ -59,6 +80,37 @@ public sealed partial class DockerExecutor
                 // Nothing is certain about an image without a shell.
                 return null;
             }
+        }
+    }
+
+    /// <inheritdoc />
+    public async Task<IReadOnlyList<DatabaseCollation>?> ReadCollationsAsync(
+        SwarmTask task, CancellationToken cancellationToken)
+    {
+        if (task.Spec.Container is not { Mounts.Count: > 0 })
+        {
+            return [];
+        }
+
+        using var timeout = new CancellationTokenSource(CollationsLimit, TimeProvider.System);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            var id = await new ContainerName(task, _engine.Client.Containers).ResolveAsync(either.Token);
+            var running = await new DockerContainerPrograms(_engine.Client, _isLocal).DescribeAsync(id, either.Token);
+            if (running is null || _taskContainers is not { } containers)
+            {
+                return null;
+            }
+
+            var hasPostgres = running.Variables.ContainsKey(DatabaseKind.PostgresData)
+                || DatabaseSpecs.KindOf(task.Spec.Container) == DatabaseKind.Postgres;
+            var shell = new ContainerShell((spec, stop) => containers.ExecAsync(task.Id, spec, stop));
+            return hasPostgres ? await ServerCollations.ReadAsync(shell, task.Id, either.Token) : [];
+        }
+        catch (Exception e) when (e is TaskException or IOException || timeout.IsCancellationRequested)
+        {
+            return null;
         }
     }
 

@@ -105,4 +105,5 @@ internal static class ProblemKinds
     public const string NotConverted = "not-converted";
     public const string LeftoverContainer = "leftover-container";
     public const string ReplacedBind = "replaced-bind";
+    public const string CollationMismatch = "collation-mismatch";
 }

@@ -11,6 +11,8 @@ public sealed class SuccessorCheckTests
     private const string Upgrade = "swarmctl service upgrade-database db";
     private const string Plain = "[ -s $PGDATA/PG_VERSION ] || initdb\nexec \"$@\"\n";
 
+    private IReadOnlyList<DatabaseCollation>? _databases;
+
     [Theory]
     [Covers("UPD-30")]
     [InlineData(15, 15, $"db:{Data}", "", "^$")]
@@ -50,6 +52,33 @@ public sealed class SuccessorCheckTests
     }
 
     [Theory]
+    [Covers("BAK-111")]
+    [InlineData("postgres:15@new", "glibc 2.41", "2.36", "2.41 instead of glibc 2.36.*15-bookworm.*service stop db")]
+    [InlineData("postgres:15", "musl", "2.36", "musl instead of")]
+    [InlineData("postgres:15@new", "glibc 2.41", "silent", "is kept")]
+    [InlineData("postgres:15@new", "glibc 2.41", "none", "^$")]
+    [InlineData("postgres:15@new", "glibc 2.31", "2.31", "^$")]
+    [InlineData("postgres:15@new", "glibc 2.36", "silent", "^$")]
+    [InlineData("postgres:15@new", "", "2.36", "^$")]
+    [InlineData("postgres:15-trixie@new", "glibc 2.41", "2.36", "^$")]
+    public async Task MovedTag_IsRefused_IfIndexesDependOnTheLibraryThatItChanges(
+        string name, string library, string recorded, string refusal)
+    {
+        var spec = SpecOf($"db:{Data}");
+        spec.Image = name;
+        _databases = recorded switch
+        {
+            "silent" => null,
+            "none" => [],
+            _ => [new DatabaseCollation { RecordedVersion = recorded }],
+        };
+        var image = ImageOf(15) with { Library = library };
+
+        Assert.Matches(refusal, await CheckAsync(spec, image, 15) ?? "");
+        Assert.Matches(refusal, await CheckAsync(spec, image with { StartsPlainly = false }, 15) ?? "");
+    }
+
+    [Theory]
     [InlineData(Plain, true)]
     [InlineData($"# without pg_upgrade\n\tcat >&2 <<-EOE\n\t\tuse pg_upgrade\n\tEOE\n{Plain}", true)]
     [InlineData($"/old/bin/pg_upgrade --link\n{Plain}", false)]
@@ -82,16 +111,19 @@ public sealed class SuccessorCheckTests
     };
 
     // The first of the versions that have data is the running one.
-    private static Task<string?> CheckAsync(ContainerSpec next, PostgresImage image, params uint[] versions)
+    private Task<string?> CheckAsync(ContainerSpec next, PostgresImage image, params uint[] versions)
     {
-        var running = ImageOf(versions[0]);
+        var running = ImageOf(versions[0]) with { Library = "glibc 2.36", Release = "bookworm" };
         var files = versions.ToDictionary(major => $"{ImageOf(major).Data}/PG_VERSION", major => $"{major}\n");
         var task = new SwarmTask
         {
             ServiceAnnotations = new Annotations { Name = "db" },
             Spec = new TaskSpec { Container = SpecOf($"db:{running.Volumes[0]}") },
         };
-        return new SuccessorCheck(task, running.Data, path => Task.FromResult(files.GetValueOrDefault(path)))
+        task.Spec.Container.Image = "postgres:15@old";
+        var library = new LibraryCheck(
+            task, () => Task.FromResult<PostgresImage?>(running), () => Task.FromResult(_databases));
+        return new SuccessorCheck(task, running.Data, path => Task.FromResult(files.GetValueOrDefault(path)), library)
             .FindRefusalAsync(next, () => Task.FromResult<PostgresImage?>(image));
     }
 }

@@ -66,6 +66,10 @@ public static class CheckReports
         TaskChecks = { result.TaskChecks.Where(check => IsFailed(view, node, check)).Take(MaxItems).Select(Reduce) },
         ForeignContainers = { result.ForeignContainers.Where(c => c.Remedy.Length > 0).Take(MaxItems).Select(Reduce) },
         ReplacedBinds = { result.ReplacedBinds.Where(bind => IsOn(view, node, bind)).Take(MaxItems).Select(Reduce) },
+        CollationMismatches =
+        {
+            result.CollationMismatches.Where(database => IsOn(view, node, database)).Take(MaxItems).Select(Reduce),
+        },
     };
 
     // The node has not taken up the certificate that the store has for it.
@@ -85,6 +89,9 @@ public static class CheckReports
 
     private static bool IsOn(StoreView view, Node node, ReplacedBind bind) =>
         view.Find<SwarmTask>(bind.TaskId)?.NodeId == node.Id;
+
+    private static bool IsOn(StoreView view, Node node, DatabaseCollation database) =>
+        view.Find<SwarmTask>(database.TaskId)?.NodeId == node.Id;
 
     private static IEnumerable<Way> Failed(StoreView view, IEnumerable<Way> paths) => paths
         .Where(path => path.Problem.Length > 0 || path.LosesLongRequests)
@@ -118,6 +125,16 @@ public static class CheckReports
         new() { Name = Name(container.Name), Reason = Text(container.Reason), Remedy = Text(container.Remedy) };
 
     private static ReplacedBind Reduce(ReplacedBind bind) => new() { TaskId = bind.TaskId, Source = Text(bind.Source) };
+
+    private static DatabaseCollation Reduce(DatabaseCollation database) => new()
+    {
+        TaskId = database.TaskId,
+        Database = Name(database.Database),
+        RecordedVersion = Name(database.RecordedVersion),
+        ActualVersion = Name(database.ActualVersion),
+        User = Name(database.User),
+        NeedsPassword = database.NeedsPassword,
+    };
 
     private static string Name(string text) => Truncation.To(MaxName, text);
 

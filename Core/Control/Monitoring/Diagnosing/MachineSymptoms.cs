@@ -23,6 +23,7 @@ internal static class MachineSymptoms
             .Concat(OfHost(subject, node))
             .Concat(OfRestic(view, subject, node))
             .Concat(OfBinds(view, subject, node))
+            .Concat(CollationSymptoms.Of(view, node))
             .Concat(OfNetworking(subject, node))
             .Concat(node.TaskChecks.SelectMany(check => OfTask(view, subject, check)));
     }

@@ -129,6 +129,27 @@ public sealed class CheckDetectionTests : RemedyTest
             Severity.Warning, "run \"swarmctl service stop shop_web\"", node => node.ReplacedBinds.Add(bind));
     }
 
+    // No task runs a command here. MovedTagTests runs the remedy on a real server.
+    [Fact]
+    public async Task CollationMismatch_IsListedWhileItLasts()
+    {
+        var database = new DatabaseCollation
+        {
+            TaskId = await StartTaskAsync(),
+            Database = "shop",
+            RecordedVersion = "2.36",
+            ActualVersion = "2.41",
+            User = "admin",
+        };
+        Redirect = _ => "service ls";
+
+        await DetectAsync(
+            Severity.Warning,
+            "rebuild the indexes, which blocks each table meanwhile, with "
+            + "\"swarmctl exec -e PGDATABASE=shop shop_web -- psql -U admin",
+            node => node.CollationMismatches.Add(database));
+    }
+
     private async Task<string> StartTaskAsync()
     {
         await CtlAsync("service create --name shop_web --image good --constraint node.hostname==b");
