@@ -209,23 +209,23 @@ internal sealed class WalSession(
     private async Task ReviewAsync(CancellationToken cancellationToken)
     {
         var reviewedAt = time.GetTimestamp();
-        var wasChoiceDue = IsChoiceDue();
+        var choice = DueChoice();
         var baseId = WalUploads.LastBaseIdOf(row.View, row.Value);
         while (true)
         {
             await time.DelayAsync(ProbeInterval, cancellationToken);
-            var hasNews = (IsChoiceDue() && !wasChoiceDue) || baseId != WalUploads.LastBaseIdOf(row.View, row.Value);
+            var hasNews = DueChoice().Except(choice).Any() || baseId != WalUploads.LastBaseIdOf(row.View, row.Value);
             if (!hasNews && time.GetElapsedTime(reviewedAt) < ReviewInterval)
             {
                 continue;
             }
 
             reviewedAt = time.GetTimestamp();
-            wasChoiceDue = IsChoiceDue();
+            choice = DueChoice();
             baseId = WalUploads.LastBaseIdOf(row.View, row.Value);
             try
             {
-                if (await DescribeAsync("keep", cancellationToken) is not null && wasChoiceDue)
+                if (await DescribeAsync("keep", cancellationToken) is not null && choice.Count > 0)
                 {
                     await receivers.RunAsync(row, task, cancellationToken);
                 }
@@ -236,7 +236,17 @@ internal sealed class WalSession(
             }
         }
 
-        bool IsChoiceDue() => WalReceivers.IsChoiceDue(row.View, row.Value, task, Now);
+        // The nodes that could receive, while a choice is due.
+        List<string> DueChoice()
+        {
+            if (!WalReceivers.IsChoiceDue(row.View, row.Value, task, Now))
+            {
+                return [];
+            }
+
+            var candidates = WalReceivers.CandidatesOf(row.View, row.Value, task);
+            return [.. candidates.Where(c => c.Obstacle is null || c.Node.Id == task.NodeId).Select(c => c.Node.Id)];
+        }
     }
 
     private static bool IsOpen(WalStream stream, WalChain chain) => stream.OpenChain()?.Id == chain.Id;

@@ -64,6 +64,22 @@ public sealed class WalForkTests
     });
 
     [Fact]
+    public void OnlyOtherNode_ReceivesAgain_AsSoonAsItReturns() => Database.Run(agents: 2, story: async db =>
+    {
+        db.World.Wal.Replays.HoldsBases = true;
+        var other = db.Chain.NodeId;
+        await db.Operator.LoseAsync(other);
+        await db.World.PauseAsync(30);
+        Assert.Equal(db.Server, db.Chain.NodeId);
+
+        await db.Shop.ReturnAsync(other);
+        await db.World.PauseAsync(20);
+
+        Assert.True(db.Point!.IsStreaming, db.Describe());
+        await db.Auditor.ReplayRangesAsync();
+    });
+
+    [Fact]
     public void ContinuedBackups_StayUntilANewBaseHasAged() => Database.Run(async db =>
     {
         db.IsAudited = false;

@@ -14,7 +14,7 @@ public static class WalReceivers
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
-    /// <summary>Whether its receiver is missing or DOWN, has failed for ten minutes, or could be better.</summary>
+    /// <summary>Whether its receiver is missing or DOWN (BAK-101), fails for ten minutes, or may improve.</summary>
     public static bool IsChoiceDue(StoreView view, WalStream row, SwarmTask task, DateTimeOffset now) =>
         row.OpenChain() is not { } chain
         || chain.NodeId == task.NodeId

@@ -64,7 +64,8 @@ public abstract class ContinuousLabTest : BackupLabTest
                 environment: {POSTGRES_PASSWORD: secret},
                 ports: [{target: 5432, published: 5432, mode: host}],
                 volumes: ["db:/var/lib/postgresql{{(_major < 18 ? "/data" : "")}}"],
-                healthcheck: {test: pg_isready -h 127.0.0.1, interval: 5s, start_period: 2m, start_interval: 300ms},
+                healthcheck: {
+                  test: pg_isready -h 127.0.0.1 -U postgres, interval: 5s, start_period: 2m, start_interval: 300ms},
                 {{more}} }
             volumes:
               db:

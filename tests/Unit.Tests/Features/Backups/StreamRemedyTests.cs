@@ -58,7 +58,7 @@ public sealed class StreamRemedyTests : RemedyTest
     {
         await StartAsync();
         SetState("b", NodeStatus.Types.State.Down);
-        await RemedyAsync("start", () => SetState("b", NodeStatus.Types.State.Ready));
+        await RemedyAsync("remove the cause on one of them", () => SetState("b", NodeStatus.Types.State.Ready));
     }
 
     private async Task StartAsync()
