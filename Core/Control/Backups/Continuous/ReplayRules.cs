@@ -22,6 +22,12 @@ public static class ReplayRules
             return $"node {view.NodeName(nodeId)} cannot replay WAL; upgrade its swarmd";
         }
 
+        var isContinued = point.Replay?.Base?.Wal is { } first && first.ChainId != point.Wal.ChainId;
+        if (isContinued && !WalFacts.KnowsForks(view, nodeId))
+        {
+            return $"its WAL continues an earlier chain; upgrade swarmd on {view.NodeName(nodeId)} and the managers";
+        }
+
         var needed = point.Wal.Server.Architecture;
         return WalReceivers.ArchitectureOf(node) == needed
             ? null

@@ -49,15 +49,22 @@ public sealed class ContentHistory
                 histories.Add(snapshot.Owner, history);
             }
 
-            yield return new BackupSnapshot(snapshot) { IsReplaced = history.DiscarderOf(snapshot.Time) is not null };
+            yield return new BackupSnapshot(snapshot) { IsReplaced = history.DiscarderOf(snapshot) is not null };
         }
     }
 
-    /// <summary>The restore that has discarded the state of a time; null if the content descends from it.</summary>
-    /// <param name="time">That of a backup.</param>
+    /// <summary>The restore that has discarded a backup's state; null if the content descends from it.</summary>
+    /// <param name="backup">A snapshot or a point in time.</param>
     /// <param name="at">The moment whose content is meant; null for the present.</param>
-    public VolumeRestore? DiscarderOf(Timestamp time, Timestamp? at = null)
+    public VolumeRestore? DiscarderOf(BackupSnapshot backup, Timestamp? at = null)
     {
+        // The times of WAL are by the clock of the database's machine, so its chain is the better witness.
+        if (at is null && IsOfPresentChain(backup))
+        {
+            return null;
+        }
+
+        var time = backup.Time;
         foreach (var restore in AncestorsAt(at).TakeWhile(restore => time <= SwapOf(restore)))
         {
             if (OriginOf(restore) is not { } origin || time > origin)
@@ -101,6 +108,11 @@ public sealed class ContentHistory
         return progress.Source is not (Source.Upgrade or Source.Remainder)
             && view.Find<VolumeRestore>(progress.UndoesId)?.Progress.Source != Source.Remainder;
     }
+
+    private bool IsOfPresentChain(BackupSnapshot backup) =>
+        backup.Wal is { ChainId: var chainId }
+        && ReplayRules.StreamsOf(_view, _repository).Exists(
+            stream => stream.Owner == backup.Owner && stream.History is not null && !stream.HasDiscarded(chainId));
 
     // The restores that have led to the content of a moment, newest first.
     private IEnumerable<VolumeRestore> AncestorsAt(Timestamp? at)

@@ -90,7 +90,7 @@ public sealed record RestoreCandidates(
             snapshot => Choice.Owners.Contains(snapshot.Owner) && snapshot.Time > eligible[^1].Time);
         return this with { Snapshots = kept.ConvertAll(WithAlternative), Choice = Choice with { Replaced = replaced } };
 
-        bool IsDiscarded(BackupSnapshot snapshot) => history.DiscarderOf(snapshot.Time, wish.Before) is not null;
+        bool IsDiscarded(BackupSnapshot snapshot) => history.DiscarderOf(snapshot, wish.Before) is not null;
 
         // What is offered in place of missing WAL is on that history too.
         BackupSnapshot WithAlternative(BackupSnapshot point)

@@ -63,7 +63,7 @@ public static class SourcePlans
         }
 
         var history = candidates.HistoryIn(view);
-        if (history.DiscarderOf(chosen.Time) is { } restore)
+        if (history.DiscarderOf(chosen) is { } restore)
         {
             warnings.Add(WarningOfReplaced(row, restore));
         }
@@ -79,7 +79,7 @@ public static class SourcePlans
         var way = $"see \"swarmctl backup ls {CommandWords.Quote(candidates.Choice.Volume)}\"";
         if (point.Replay.Alternative is { } last)
         {
-            var isReplaced = candidates.HistoryIn(view).DiscarderOf(last.Time) is not null;
+            var isReplaced = candidates.HistoryIn(view).DiscarderOf(last) is not null;
             var doubt = isReplaced ? ", whose content a restore has replaced" : "";
             way = $"the last reachable point is {last.Time.ToDateTimeOffset():u}{doubt}: "
                 + $"swarmctl {wish.CommandFor(view, point.Id)} {BackupNames.ShortId(last)}";
@@ -120,7 +120,7 @@ public static class SourcePlans
 
         var stream = ReplayRules.StreamsOf(view, candidates.Choice.Volume).Find(other => other.Owner == chosen.Owner);
         var newest = stream is null ? null : WalStatus.NewestWithout(view, stream, nodeId: "");
-        if (newest is null || newest.Time <= chosen.Time || history.DiscarderOf(newest.Time) is not null)
+        if (newest is null || newest.Time <= chosen.Time || history.DiscarderOf(newest) is not null)
         {
             return null;
         }

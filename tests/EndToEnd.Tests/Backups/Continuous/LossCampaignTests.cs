@@ -113,7 +113,7 @@ public sealed partial class LossCampaignTests : ContinuousLabTest
             return image;
         }
 
-        var control = Path.Combine(Path.GetDirectoryName(image.Programs.Last())!, "pg_ctl");
+        var control = Path.Combine(Path.GetDirectoryName(image.Programs[^1])!, "pg_ctl");
         return image with
         {
             Programs = [.. image.Programs, control, "bash", "gosu"],

@@ -47,7 +47,7 @@ internal sealed partial class LossLedger(IEnumerable<string> volumes)
             }
             else if (!output.Contains($"volume {volume} gets content that the restore", StringComparison.Ordinal))
             {
-                Assert.Empty(Expected[volume].Except(items).Where(number => _times[number - 1] < since));
+                Assert.DoesNotContain(Expected[volume].Except(items), number => _times[number - 1] < since);
                 Assert.Empty(items.Except(Expected[volume]).Except(_rolledBack));
             }
         }
