@@ -20,6 +20,13 @@ public static class WalFacts
     public static bool HasDiscarded(this WalStream row, string chainId) =>
         row.History?.DiscardedChainIds.Contains(chainId) == true;
 
+    /// <summary>Whether a point in time is of a chain that the volume's last restore has not discarded.</summary>
+    public static bool FollowsRestore(StoreView view, string volume, BackupSnapshot point) =>
+        point.Replay is not null
+        && view.All<WalStream>().FirstOrDefault(row => row.Volume == volume && row.Owner == point.Owner) is { } own
+        && own.History?.RestoredAt is not null
+        && !own.HasDiscarded(point.Wal?.ChainId ?? "");
+
     /// <summary>Whether a node and all managers know chains that continue others.</summary>
     public static bool KnowsForks(StoreView view, string nodeId) =>
         NodeCapabilities.WalForks.IsSupportedBy(view.Find<Node>(nodeId))

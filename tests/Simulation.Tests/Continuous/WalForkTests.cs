@@ -29,6 +29,21 @@ public sealed class WalForkTests
         await db.Auditor.ReplayRangesAsync();
     });
 
+    [Fact]
+    public void Commits_FromBeforeTheEndOfTheRestore_ComeBack() => Database.Run(async db =>
+    {
+        db.World.Wal.Replays.HoldsBases = true;
+        var chainId = db.Chain.Id;
+        var row = await db.Operator.BeginAsync($"backup restore shop --before {db.Now.AddSeconds(-5):O}");
+        await db.Shop.UntilAsync("it streams", () => db.Row!.OpenChain()?.Id != chainId && db.Point!.IsStreaming);
+        var arrived = await db.LastArrivalAsync();
+        Assert.True(db.Shop.View.Find<VolumeRestore>(row.Id)!.IsInProgress());
+        await db.Operator.LoseAsync(db.Server);
+        await db.Shop.EndOfAsync(row);
+
+        Assert.Equal(arrived, await db.Operator.RestoreAsync($"backup restore --lost-node {db.Server}"));
+    });
+
     [Theory]
     [InlineData("time")]
     [InlineData("undo")]

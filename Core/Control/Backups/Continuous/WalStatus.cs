@@ -43,6 +43,11 @@ public static class WalStatus
     public static RecoveryPoint RecoveryPointOf(StoreView view, BackupUnit unit, DateTimeOffset now)
     {
         var point = NewestPointOf(view, unit, now);
+        var newest = view.Find<WalStream>(unit.Id) is { } row ? NewestWithout(view, row, unit.NodeId) : null;
+        if (newest is not null && newest.Time.Equals(point.Time) && WalFacts.FollowsRestore(view, unit.Volume, newest))
+        {
+            return point;
+        }
 
         // Backups of content that a restore has replaced do not protect what is there now.
         var restore = ReplacedContent.RestoreAfter(view, unit.Volume, unit.Claims.Select(c => c.Id), point.Time);

@@ -72,5 +72,7 @@ public static class ReplacedContent
     }
 
     private static VolumeRestore? RestoreAfter(StoreView view, VolumeRestore row, BackupSnapshot snapshot) =>
-        row.ChangesNode() ? RestoreAfter(view, row.Volume, row.ClaimIds, snapshot.Time) : null;
+        row.ChangesNode() && !WalFacts.FollowsRestore(view, row.Volume, snapshot)
+            ? RestoreAfter(view, row.Volume, row.ClaimIds, snapshot.Time)
+            : null;
 }
