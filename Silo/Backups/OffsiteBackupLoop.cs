@@ -131,7 +131,7 @@ internal sealed partial class OffsiteBackupLoop(
 
             if ((await store.CommitAsync(begin, cancellationToken)).IsCommitted)
             {
-                running.Start(new Job(target.Access.Url, job), stop => BackUpAsync(target, job, now, term, stop));
+                running.Start(new Job(target.Access.Url, job), stop => BackUpAsync(view, job, now, term, stop));
             }
         }
 
@@ -180,8 +180,9 @@ internal sealed partial class OffsiteBackupLoop(
     }
 
     private async Task BackUpAsync(
-        BackupTarget target, List<BackupUnit> job, DateTimeOffset start, long term, CancellationToken cancellationToken)
+        StoreView before, List<BackupUnit> job, DateTimeOffset start, long term, CancellationToken cancellationToken)
     {
+        var target = BackupWrites.TargetIn(before);
         IReadOnlyList<BackupOutcome> outcomes;
         try
         {
@@ -200,7 +201,7 @@ internal sealed partial class OffsiteBackupLoop(
         {
             await rows.UpdateAsync<BackupRecord>(
                 unit.Id,
-                record => record.IsRunning ? outcome.ApplyTo(record, time.GetUtcNow()) : null,
+                record => record.IsRunning ? RecordAfter(before, unit, outcome, record) : null,
                 cancellationToken);
             if (outcome.Result is { } result)
             {
@@ -211,6 +212,14 @@ internal sealed partial class OffsiteBackupLoop(
                 LogFailed(unit.Title, outcome.Message);
             }
         }
+    }
+
+    private BackupRecord RecordAfter(StoreView before, BackupUnit unit, BackupOutcome outcome, BackupRecord running)
+    {
+        var putOff = outcome.Result is null
+            ? BackupQueue.PutOff(store.Current, unit, before.Find<BackupRecord>(unit.Id)!, running)
+            : null;
+        return putOff ?? outcome.ApplyTo(running, time.GetUtcNow());
     }
 
     [LoggerMessage(5600, LogLevel.Information, "backed up {Unit} as snapshot {SnapshotId}")]

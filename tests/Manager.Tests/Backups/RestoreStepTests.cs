@@ -72,6 +72,45 @@ public sealed class RestoreStepTests
         Assert.Equal(["node.id==a"], world.Service("web").Spec.Task.Placement.Constraints);
     }
 
+    [Fact]
+    public async Task Only_OfALostProject_TakesItsReadOnlyFilesAlong()
+    {
+        var world = new ClaimWorld();
+        BoundProject.Record(world);
+        var target = new BackupTarget { Id = BackupTarget.RowId, Settings = new BackupSettings { BindMounts = true } };
+        world.Commit(new StoreTransaction().Create(target));
+        var web = BoundProject.Spec("web", "/shop/nginx.conf");
+        web.Task.Container.Mounts[0].Readonly = true;
+        await world.DeployAsync(BoundProject.Spec("db", "/shop/pgdata"), BoundProject.Spec("app", "/shop/files"), web);
+        await world.SetNodeAsync("a", NodeStatus.Types.State.Down);
+        var request = new StartRestoreRequest { Project = "shop", Only = { "db" } };
+
+        var parts = new ProjectRestores(world.View, request, new RandomIdSource(new Random(2))).Split();
+
+        var volumes = parts[0].FindRows([], parts).Select(row => row.Volume);
+        Assert.Equal(["/shop/nginx.conf", "/shop/pgdata"], volumes.Order(StringComparer.Ordinal));
+        Assert.DoesNotContain(parts[0].Plan.Warnings, warning => warning.Contains("has no backup"));
+    }
+
+    [Theory]
+    [InlineData("old", false)]
+    [InlineData("new", true)]
+    public async Task BoundDatabase_IsLost_OnceAnotherHasTakenItsDirectory(string streamed, bool isLost)
+    {
+        var world = new ClaimWorld();
+        BoundProject.Record(world);
+        await world.DeployAsync(BoundProject.Spec("db", "/shop/pgdata"));
+        var request = new RestoreFromBackupRequest { Volume = "/shop/pgdata", Snapshot = "latest" };
+        var row = RestoreRows.OfBind(world.View, request, new RandomIdSource(new Random(2)));
+        var id = $"{BackupNames.RepositoryOf(row.Volume)}/db.1";
+        world.Commit(new StoreTransaction().Create(Record(id, "old")).Create(Record($"wal/{id}", streamed)));
+
+        Assert.Equal(isLost, RestoreWish.Of(request, world.Now).WantsLastCommit(world.View, row));
+
+        static BackupRecord Record(string id, string lineage) =>
+            new() { Id = id, LastGood = new BackupResult { Snapshot = new BackupSnapshot { Lineage = lineage } } };
+    }
+
     [Theory]
     [InlineData(100, false)]
     [InlineData(200, true)]

@@ -140,6 +140,26 @@ public sealed class RestorePlanTests
     });
 
     [Fact]
+    public void UndoRightAfterARestore_StatesItsLoss_AndFailsNoBackup() => Project.Run(async project =>
+    {
+        project.World.Wal.Replays.HoldsBases = true;
+        await project.Commands.RunAsync($"backup restore shop --before {project.Database.Now:O} --only db");
+        await project.Shop.UntilAsync("a base backup runs", () => project.Database.Bases!.IsRunning);
+
+        var undo = await project.Commands.RunAsync("backup undo shop");
+        project.World.Wal.Replays.HoldsBases = false;
+
+        Assert.StartsWith("loses what was written since", undo[0].Progress.Loss);
+        for (var second = 0; second < 30; second++)
+        {
+            await project.World.PauseAsync(1);
+            Assert.Equal("", project.Database.Bases!.Error);
+        }
+
+        Assert.Equal(project.Database.Chain.Id, project.Database.Bases!.LastGood.Snapshot.Wal.ChainId);
+    });
+
+    [Fact]
     public void TimeInTheFuture_IsRefusedOnATerminal_AndWarnedOfInScripts() => Project.Run(async project =>
     {
         var future = project.Database.Now.AddHours(2);
@@ -166,8 +186,10 @@ public sealed class RestorePlanTests
         var rows = await LastRowsAsync(project);
 
         var database = ProblemOf(project, Project.Db);
-        await project.Commands.RunAsync(ProblemOf(project, Project.Uploads).Remedies.First().Commands[0]);
+        var remedies = ProblemOf(project, Project.Uploads).Remedies.ToList();
+        await project.Commands.RunAsync(remedies[1].Commands[0]);
 
+        Assert.StartsWith("copy the files that are missing", remedies[0].Text);
         Assert.Equal(Severity.Advice, database.Severity);
         Assert.Contains("with every commit that had arrived", database.Cause);
         Assert.Equal($"swarmctl volume rm db --node {lost}", database.Remedies.First().Commands[0]);

@@ -41,6 +41,7 @@ internal static class SetAsideCommands
             request.Only.AddRange(result.GetValue(only) ?? []);
             await ProjectRestoreCommand.RequireOnlyAsync(globals, result, request.Only, cancellationToken);
             var undo = await client.UndoRestoreAsync(request, cancellationToken: cancellationToken);
+            RestoreReport.WriteLosses(globals.Error, undo.Volumes);
             RestoreReport.WriteWarnings(globals.Error, undo.Volumes[0]);
             await new RestoreWait(globals, result).FinishAsync(undo.Volumes[0], cancellationToken);
         });

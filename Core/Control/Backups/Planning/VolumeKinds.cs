@@ -22,9 +22,24 @@ internal static class VolumeKinds
             return false;
         }
 
-        return progress.IsSourceLost
-            || (view.LocalVolumes.Copy(row.HomeNodeId(), row.Volume) is { } copy
-                && !CopyIdentities.Continues(copy.Expected, copy.Identity));
+        if (progress.IsSourceLost)
+        {
+            return true;
+        }
+
+        var copy = view.LocalVolumes.Copy(row.HomeNodeId(), row.Volume);
+        return row.Bind is null
+            ? copy is not null && !CopyIdentities.Continues(copy.Expected, copy.Identity)
+            : copy is { Source.IsMissing: true } || BindUnits.OwnersOf(row).Exists(IsRecreated);
+
+        // A bound directory has no identity, but the base backup of a new server shows another lineage.
+        bool IsRecreated(string owner)
+        {
+            var id = $"{BackupNames.RepositoryOf(row.Volume)}/{owner}";
+            var scheduled = view.Find<BackupRecord>(id)?.LastGood?.Snapshot?.Lineage ?? "";
+            var streamed = view.Find<BackupRecord>(BackupNames.WalPrefix + id)?.LastGood?.Snapshot?.Lineage ?? "";
+            return scheduled.Length > 0 && streamed.Length > 0 && scheduled != streamed;
+        }
     }
 
     public static bool IsDatabase(StoreView view, VolumeRestore row) =>

@@ -47,7 +47,9 @@ internal static class ReturnedCopies
         var drop = Remedy.Run(purpose, $"volume {verb} {volume} --node {node}").Losing(dropped);
         var uses = UsesOf(view, row, copy).Select(use => use.Losing("what was written since the restore"));
         var dropsLess = unrestored < now - (row.Progress is null ? now : ContentHistory.SwapOf(row).ToDateTimeOffset());
-        Remedy[] remedies = dropsLess ? [drop, .. uses] : [.. uses, drop];
+        var merge = Remedy.Manual($"copy the files that are missing from there, and then delete the copy on {node}")
+            .If(!isBystander && !VolumeKinds.IsDatabase(view, row));
+        Remedy[] remedies = dropsLess ? [merge, drop, .. uses] : [merge, .. uses, drop];
         var severity = hasReturned && !isComplete ? Severity.Warning : Severity.Advice;
         var symptom = RestoreProblems.SymptomOf(row, ProblemKinds.Restore, severity, cause, remedies);
         return row.IsRecovery ? symptom : symptom with { Id = $"{ProblemKinds.Restore}/{copy.Id}" };
@@ -86,7 +88,9 @@ internal static class ReturnedCopies
         }
 
         var node = CommandWords.OfNode(view, copy.NodeId);
-        return [Remedy.Run(Purpose, $"volume claim {CommandWords.Quote(row.Volume)} --node {node}")];
+        var users = row.ClaimsIn(view).Select(claim => view.FindByName<Service>(claim.Service)).OfType<Service>();
+        var canRun = RestorePins.ObstacleOn(view, copy.NodeId, users, []) is null;
+        return [Remedy.Run(Purpose, $"volume claim {CommandWords.Quote(row.Volume)} --node {node}").If(canRun)];
     }
 
     private static bool StaysBehind(VolumeRestore other, VolumeRestore row) =>

@@ -3,7 +3,6 @@ using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Orchestration.Objects;
-using SwarmOrleans.Orchestration.Placing;
 using SwarmOrleans.Store;
 using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
 
@@ -39,7 +38,7 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
     {
         RequireValid();
         var units = BackupUnits.Of(view).FindAll(unit => unit.IsVolume && IsWanted(unit));
-        units = RestoreFilter.Apply(view, request.Only, units, unit => unit.Volume, unit => unit.Services);
+        units = Limit(units);
         var hasBackups = units.Exists(unit => IsRestorable(unit) && unit.Gap == BackupGap.None);
         foreach (var unit in units.Where(unit => unit.Exclusion.Length > 0))
         {
@@ -128,6 +127,15 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
         }
 
         return group;
+    }
+
+    // All services of a project follow its lost data to another node, where their read-only files must be too.
+    private List<BackupUnit> Limit(List<BackupUnit> units)
+    {
+        var named = RestoreFilter.Apply(view, request.Only, units, unit => unit.Volume, unit => unit.Services);
+        var moving = named.Where(IsLost).SelectMany(ProjectsOf).ToHashSet();
+        return units.FindAll(unit => named.Contains(unit)
+            || (unit.Bind is { IsReadOnly: true } && IsLost(unit) && ProjectsOf(unit).Any(moving.Contains)));
     }
 
     private void RequireValid()
@@ -332,20 +340,7 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
             return $"another task has its own {taken.Title} there";
         }
 
-        foreach (var service in users.Where(service => !service.IsPerNode()))
-        {
-            var moved = service.Clone();
-            foreach (var pin in RestorePins.Of(view, service, group[0].NodeId, node))
-            {
-                RestorePins.Replace(moved.Spec.Task, pin);
-            }
-
-            if (new PredictedEligibility(moved, VolumeWarnings.InputOf(view)).ProblemOf(node.Id) is { } problem)
-            {
-                return $"{service.Spec.Annotations.Name} cannot run there: {problem}";
-            }
-        }
-
-        return null;
+        var pins = users.SelectMany(service => RestorePins.Of(view, service, group[0].NodeId, node));
+        return RestorePins.ObstacleOn(view, node.Id, users, [.. pins]);
     }
 }

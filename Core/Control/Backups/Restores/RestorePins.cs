@@ -3,6 +3,7 @@ using SwarmOrleans.Contracts.Constraints;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Orchestration.Objects;
+using SwarmOrleans.Orchestration.Placing;
 using SwarmOrleans.Store;
 using MovedPin = SwarmOrleans.Contracts.RestorePlan.Types.MovedPin;
 
@@ -40,6 +41,26 @@ internal static class RestorePins
                 yield return new MovedPin { ServiceId = service.Id, Former = text, Next = next };
             }
         }
+    }
+
+    /// <summary>Why a service could not run on a node once these pins have moved; null if all can.</summary>
+    public static string? ObstacleOn(StoreView view, string nodeId, IEnumerable<Service> users, List<MovedPin> pins)
+    {
+        foreach (var service in users.Where(service => !service.IsPerNode()))
+        {
+            var moved = service.Clone();
+            foreach (var pin in pins.Where(pin => pin.ServiceId == service.Id))
+            {
+                Replace(moved.Spec.Task, pin);
+            }
+
+            if (new PredictedEligibility(moved, VolumeWarnings.InputOf(view)).ProblemOf(nodeId) is { } problem)
+            {
+                return $"{service.Spec.Annotations.Name} cannot run there: {problem}";
+            }
+        }
+
+        return null;
     }
 
     public static IEnumerable<MovedPin> Reversed(IEnumerable<MovedPin> pins) =>

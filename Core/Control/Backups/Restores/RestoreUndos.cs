@@ -74,6 +74,7 @@ internal static class RestoreUndos
                 + "--partial swaps back the rest, which leaves data of two instants");
         }
 
+        RequireEligible(view, rows, plan);
         UpgradeUndos.Complete(view, group, rows, plan);
         RestoreRows.Group(view, rows, plan, now);
         return rows;
@@ -113,6 +114,20 @@ internal static class RestoreUndos
         }
 
         return own;
+    }
+
+    // Another restore or a deployment may have tied the services to their present node.
+    private static void RequireEligible(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
+    {
+        foreach (var row in rows.Where(row => row.ChangesNode()))
+        {
+            var users = RestoreFacts.UsersOf(view, row);
+            if (RestorePins.ObstacleOn(view, row.TargetNodeId, users, [.. plan.Pins]) is { } obstacle)
+            {
+                throw UseCaseException.Precondition(
+                    $"the former content of {row.Title()} is on {row.TargetNodeName}, and {obstacle}");
+            }
+        }
     }
 
     // Why the services would not get all their former data; null if they would.
@@ -174,6 +189,8 @@ internal static class RestoreUndos
         undo.Progress.UndoesId = row.Id;
         undo.Progress.AsideName = row.Progress.AsideName;
         undo.Progress.RestoredTime = row.Progress.FormerTime;
+        undo.Progress.Loss =
+            $"loses what was written since {ContentHistory.SwapOf(row).ToDateTimeOffset():u}, until a second undo";
         return undo;
     }
 

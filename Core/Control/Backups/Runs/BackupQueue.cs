@@ -61,6 +61,33 @@ public static class BackupQueue
         return jobs;
     }
 
+    /// <summary>
+    /// The record after an attempt that a restore of its volume has got in the way of. It is due again, and has not
+    /// failed. Null if there was no such restore, or somebody has requested the backup and must hear of its end.
+    /// </summary>
+    /// <param name="view">The cluster state after the attempt.</param>
+    /// <param name="unit">What was to be backed up.</param>
+    /// <param name="before">Its record before the attempt.</param>
+    /// <param name="running">Its record now.</param>
+    public static BackupRecord? PutOff(StoreView view, BackupUnit unit, BackupRecord before, BackupRecord running)
+    {
+        var wasDisturbed = view.All<VolumeRestore>()
+            .Where(row => unit.Claims.Any(claim => row.ClaimIds.Contains(claim.Id)))
+            .Any(row => row.IsInProgress() || row.Progress?.EndedAt?.CompareTo(running.AttemptedAt) > 0);
+        if (before.IsRequested || !wasDisturbed)
+        {
+            return null;
+        }
+
+        return new BackupRecord(running)
+        {
+            IsRunning = false,
+            AttemptedAt = before.AttemptedAt,
+            AttemptedMode = before.AttemptedMode,
+            Run = before.Run,
+        };
+    }
+
     private static DateTimeOffset? DueSince(
         StoreView view, BackupUnit unit, BackupSettings settings, DateTimeOffset now)
     {

@@ -50,14 +50,14 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
 
         Assert.Contains($"and {lost} has since returned", Assert.Single(RestoreProblems.Of(View, Now)).Cause);
 
-        await RemedyAsync("use that copy");
+        await RemedyAsync("use that copy", choice: 1);
         Assert.Equal(lost, WithVolumes!.NodesOf("db"));
         Assert.Empty(RestoreProblems.Of(View, Now));
     }
 
     [Theory]
-    [InlineData(0, "use that copy", "b")]
-    [InlineData(1, "delete it", "a")]
+    [InlineData(1, "use that copy", "b")]
+    [InlineData(2, "delete it", "a")]
     public async Task Restore_WhoseLostNodeReturns_EndsWithEitherCopy(int choice, string text, string node)
     {
         await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true, NewerCopyIds = { "lost" } });
@@ -70,8 +70,8 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
     }
 
     [Theory]
-    [InlineData(0, "use that copy", "b")]
-    [InlineData(1, "delete it on b", "a")]
+    [InlineData(1, "use that copy", "b")]
+    [InlineData(2, "delete it on b", "a")]
     public async Task Restore_WhoseLostNodeReturnsWithABindMount_ListsIt(int choice, string text, string node)
     {
         await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true }, "/files");
@@ -86,8 +86,8 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
     }
 
     [Theory]
-    [InlineData(0, "use that copy", "b")]
-    [InlineData(1, "delete it on b", "a")]
+    [InlineData(1, "use that copy", "b")]
+    [InlineData(2, "delete it on b", "a")]
     public async Task Restore_WhoseRemovedNodeJoinsAgain_ListsItsBindMount(int choice, string text, string node)
     {
         await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true }, "/files");
@@ -109,6 +109,22 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
         await ReportPathsAsync("b", "files", inode: 2);
         Assert.Equal(node, WithVolumes.NodesOf("db"));
         Assert.Empty(RestoreProblems.Of(View, Now));
+    }
+
+    [Fact]
+    public async Task Restore_WhoseServiceIsPinnedSince_OffersOnlyToCopyOrDelete()
+    {
+        await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true }, "/files");
+        await WithVolumes!.UpdateAsync("db", spec => spec.Task.Placement.Constraints.Add("node.id==a"));
+        Change<VolumeRestore>("restore", row => row.SourceNodeId = "b");
+        Change<VolumeRestore>("restore", row => row.Progress.UserIds.Add(WithVolumes.Service("db").Id));
+        Change<VolumeRestore>("restore", row => row.ClaimIds.Add(View.LocalVolumes.ClaimsOf("/files").Single().Id));
+        Create(new VolumeCopy { Id = "b//files", NodeId = "b", Volume = "/files", Mark = Mark.Stale });
+
+        var problem = await RemedyAsync("copy the files", () => CtlAsync("volume release /files --node b"));
+
+        Assert.Equal(2, problem.Remedies.Count);
+        Assert.StartsWith("delete it on b", problem.Remedies[1].Text);
     }
 
     private async Task ReportPathsAsync(string node, string lineage, ulong inode)
