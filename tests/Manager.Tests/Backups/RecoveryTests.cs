@@ -84,7 +84,7 @@ public sealed class RecoveryTests
         await _world.SetNodeAsync("b", NodeStatus.Types.State.Ready);
 
         var problem = Assert.Single(BackupProblems.Of(_world.View, default), symptom => symptom.Kind == "restore");
-        Assert.Contains("volume claim data --node b", problem.Remedies.First().Text);
+        Assert.Contains("volume claim data --node b", problem.Remedies.First(r => r.Commands.Count > 0).Text);
     }
 
     [Fact]
