@@ -84,7 +84,7 @@ public sealed class RecoveryTests
         await _world.SetNodeAsync("b", NodeStatus.Types.State.Ready);
 
         var problem = Assert.Single(BackupProblems.Of(_world.View, default), symptom => symptom.Kind == "restore");
-        Assert.Contains("volume claim data --node b", problem.Remedies.First(r => r.Commands.Count > 0).Text);
+        Assert.Contains("volume claim data --node b", problem.Remedies.ElementAt(1).Text);
     }
 
     [Fact]
@@ -277,6 +277,33 @@ public sealed class RecoveryTests
         var node = new Node(_template) { Id = id, Meta = null };
         node.Description.Hostname = hostname;
         _world.Commit(new StoreTransaction().Create(node));
+    }
+
+    [Fact]
+    public async Task BackupThatARestoreHasDiscarded_IsNotRecovered()
+    {
+        var restored = new BackupSnapshot { Id = "good", Owner = "db.1", Time = new() { Seconds = 100 } };
+        var mistaken = new BackupSnapshot(restored) { Id = "bad", Time = new() { Seconds = 200 } };
+        var earlier = new VolumeRestore { Id = "earlier", Volume = "data", TargetNodeId = "a", Snapshot = restored };
+        earlier.ClaimIds.Add("db/1/data");
+        earlier.Stage = VolumeRestore.Types.Stage.Done;
+        earlier.Progress = new RestoreProgress
+        {
+            Step = RestoreProgress.Types.Step.Ended,
+            Outcome = RestoreProgress.Types.Outcome.Succeeded,
+            BackupOf = "data",
+            RestoredTime = restored.Time,
+            EndedAt = new() { Seconds = 300 },
+        };
+        _world.Commit(new StoreTransaction().Create(earlier));
+        await RecoverAsync(BoundProject.Spec("db", "data"));
+
+        var row = _world.View.All<VolumeRestore>().Single(each => each.IsRecovery);
+        VolumeCatalog[] catalogs = [new(row, new BackupCatalog("data", [restored, mistaken]))];
+        var plan = SourcePlans.Of(_world.View, catalogs, RestoreWish.OfRecovery(_world.View, _world.Now));
+
+        Assert.Equal("good", plan.Sources[0].Snapshot!.Id);
+        Assert.Contains("because a restore has replaced its content", Assert.Single(plan.Warnings));
     }
 
     private Task<LocalVolumeResponse> ReportAsync(string node, params string[] volumes)

@@ -2,6 +2,7 @@ using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Control.Problems;
+using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Simulation.Restores;
 using static SwarmOrleans.Tests.Simulation.Continuous.DatabaseOperator;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
@@ -46,6 +47,27 @@ public sealed class RestorePlanTests
         await project.Commands.RunAsync("volume restore db --from-backup latest");
 
         Assert.Equal(rows, project.ItemsOf(Project.Db));
+    });
+
+    [Fact]
+    public void DatabaseThatHasStartedAgainEmpty_GetsTheLastCommitOfItsOldCopy() => Project.Run(async project =>
+    {
+        var rows = await LastRowsAsync(project);
+        var server = project.Database.Server;
+        var chainId = project.Database.Chain.Id;
+        project.Database.IsAudited = false;
+        project.World.LocalVolumes.Identities[(server, Project.Db)] = new() { Id = "new", ClusterId = "cluster" };
+        await project.Shop.UntilAsync("it is seen", () => Copy().Identity.Id == "new");
+        var accept = new StoreTransaction().Update(new VolumeCopy(Copy()) { Expected = Copy().Identity });
+        await project.Shop.Get<ISwarmStore>().CommitAsync(accept, CancellationToken.None);
+        project.Database.RollBack(project.Database.Postgres.Entries[0], commits: 1);
+        await project.Database.UntilStreamingAsync(chainId);
+
+        await project.Commands.RunAsync("backup restore shop --only db");
+
+        Assert.Equal(rows, project.ItemsOf(Project.Db));
+
+        VolumeCopy Copy() => project.View.LocalVolumes.Copy(server, Project.Db)!;
     });
 
     [Fact]

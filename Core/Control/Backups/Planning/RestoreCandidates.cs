@@ -143,11 +143,23 @@ public sealed record RestoreCandidates(
             return points.Before(before);
         }
 
-        if (wish.WantsLastCommit(view, row))
+        if (!wish.WantsLastCommit(view, row))
         {
-            return points.Newest();
+            return catalog.Scheduled.Count == 0 ? wal.Uploads.Bases.Select(WalPoints.Alone) : [];
         }
 
-        return catalog.Scheduled.Count == 0 ? wal.Uploads.Bases.Select(WalPoints.Alone) : [];
+        // After a start on an empty volume, a plain restore means the data that the scheduled backups have.
+        var isPlain = !isSourceLost && wish.Request is { Newest: false, LostNodeId: "" };
+        var lineage = isPlain ? VolumeKinds.FormerLineageOf(view, row) : null;
+        var newest = points.Newest().Where(point => lineage is null || point.Lineage == lineage).ToList();
+        if (newest.Count > 0 || !isSourceLost)
+        {
+            return newest;
+        }
+
+        // No WAL leads to the present chain. The history tells which base backups its content still descends from.
+        return wal.Uploads.Bases
+            .SelectMany(first => new[] { WalPoints.Alone(first), points.Reach(first) })
+            .DistinctBy(point => point.Id);
     }
 }

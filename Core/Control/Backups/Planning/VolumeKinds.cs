@@ -22,7 +22,7 @@ internal static class VolumeKinds
             return false;
         }
 
-        if (progress.IsSourceLost)
+        if (progress.IsSourceLost || FormerLineageOf(view, row) is not null)
         {
             return true;
         }
@@ -30,16 +30,28 @@ internal static class VolumeKinds
         var copy = view.LocalVolumes.Copy(row.HomeNodeId(), row.Volume);
         return row.Bind is null
             ? copy is not null && !CopyIdentities.Continues(copy.Expected, copy.Identity)
-            : copy is { Source.IsMissing: true } || BindUnits.OwnersOf(row).Exists(IsRecreated);
+            : copy is { Source.IsMissing: true };
+    }
 
-        // A bound directory has no identity, but the base backup of a new server shows another lineage.
-        bool IsRecreated(string owner)
+    /// <summary>The last scheduled backup's lineage; null unless the volume has since started again empty.</summary>
+    public static string? FormerLineageOf(StoreView view, VolumeRestore row)
+    {
+        foreach (var owner in BindUnits.OwnersOf(row))
         {
             var id = $"{BackupNames.RepositoryOf(row.Volume)}/{owner}";
-            var scheduled = view.Find<BackupRecord>(id)?.LastGood?.Snapshot?.Lineage ?? "";
-            var streamed = view.Find<BackupRecord>(BackupNames.WalPrefix + id)?.LastGood?.Snapshot?.Lineage ?? "";
-            return scheduled.Length > 0 && streamed.Length > 0 && scheduled != streamed;
+            var former = view.Find<BackupRecord>(id)?.LastGood?.Snapshot?.Lineage ?? "";
+
+            // A bound directory has no identity, but the base backup of a new server shows its lineage.
+            var present = row.Bind is null
+                ? CopyIdentities.LineageOf(view.LocalVolumes.Copy(row.HomeNodeId(), row.Volume)?.Identity)
+                : view.Find<BackupRecord>(BackupNames.WalPrefix + id)?.LastGood?.Snapshot?.Lineage ?? "";
+            if (former.Length > 0 && present.Length > 0 && former != present)
+            {
+                return former;
+            }
         }
+
+        return null;
     }
 
     public static bool IsDatabase(StoreView view, VolumeRestore row) =>

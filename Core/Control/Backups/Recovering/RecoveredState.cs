@@ -84,7 +84,7 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
         SwarmTask task => RecoverTask(task),
         VolumeCopy copy => Survives(copy.NodeId) ? copy : null,
         BackupRecord record => RecoverRecord(record),
-        VolumeRestore restore => HasSurvivingSetAside(restore) ? restore : null,
+        VolumeRestore restore => HasSurvivingSetAside(restore) ? restore : AsHistory(restore),
         Service { PendingDelete: false } service => Interrupted.Recover(service),
         VolumeOperation { Phase: not VolumeOperation.Types.Phase.Done } operation => new VolumeOperation(operation)
         {
@@ -94,6 +94,24 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
         },
         _ => item,
     };
+
+    // A successful restore still tells which backups it has discarded (BAK-120). Nothing else of it is left.
+    private static VolumeRestore? AsHistory(VolumeRestore restore)
+    {
+        if (restore is not { IsRecovery: false, Progress.Outcome: RestoreProgress.Types.Outcome.Succeeded })
+        {
+            return null;
+        }
+
+        var row = new VolumeRestore(restore) { Stage = VolumeRestore.Types.Stage.Done, SourceNodeId = "", Plan = null };
+        row.Progress.Step = RestoreProgress.Types.Step.Ended;
+        row.Progress.IsStepDone = true;
+        row.Progress.EndedAt ??= restore.Meta.UpdatedAt;
+        row.Progress.AsidePath = "";
+        row.Progress.VersionChange = null;
+        row.Progress.NewerCopyIds.Clear();
+        return row;
+    }
 
     private bool HasSurvivingSetAside(VolumeRestore restore) =>
         restore is { IsRecovery: false, Progress: { Step: RestoreProgress.Types.Step.Ended, AsidePath.Length: > 0 } }

@@ -89,8 +89,10 @@ internal static class ReturnedCopies
 
         var node = CommandWords.OfNode(view, copy.NodeId);
         var users = row.ClaimsIn(view).Select(claim => view.FindByName<Service>(claim.Service)).OfType<Service>();
-        var canRun = RestorePins.ObstacleOn(view, copy.NodeId, users, []) is null;
-        return [Remedy.Run(Purpose, $"volume claim {CommandWords.Quote(row.Volume)} --node {node}").If(canRun)];
+        var claim = Remedy.Run(Purpose, $"volume claim {CommandWords.Quote(row.Volume)} --node {node}");
+        return RestorePins.ObstacleOn(view, copy.NodeId, users, []) is { } obstacle
+            ? [Remedy.Manual($"let its services run on {node} ({obstacle}), and then {claim.Text}")]
+            : [claim];
     }
 
     private static bool StaysBehind(VolumeRestore other, VolumeRestore row) =>

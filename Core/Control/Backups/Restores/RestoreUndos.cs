@@ -128,6 +128,19 @@ internal static class RestoreUndos
                     $"the former content of {row.Title()} is on {row.TargetNodeName}, and {obstacle}");
             }
         }
+
+        var left = rows.Where(row => row.ChangesNode()).Select(row => row.SourceNodeId).ToHashSet();
+        var stranded =
+            from service in plan.Pins.Select(pin => view.Find<Service>(pin.ServiceId)).OfType<Service>()
+            from claim in view.LocalVolumes.ClaimsBy(service.Spec.Annotations.Name)
+            where left.Contains(claim.NodeId) && view.IsLive(claim) && OperationPlans.IsMounted(view, claim)
+            where !rows.Exists(row => row.ClaimIds.Contains(claim.Id))
+            select claim;
+        if (stranded.FirstOrDefault() is { } other)
+        {
+            throw UseCaseException.Precondition(
+                $"{other.Service} would have to follow, but its {other.Volume} stays on {view.NodeName(other.NodeId)}");
+        }
     }
 
     // Why the services would not get all their former data; null if they would.

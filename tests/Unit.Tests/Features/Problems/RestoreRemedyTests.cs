@@ -112,7 +112,7 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
     }
 
     [Fact]
-    public async Task Restore_WhoseServiceIsPinnedSince_OffersOnlyToCopyOrDelete()
+    public async Task Restore_WhoseServiceIsPinnedSince_OffersNoCommandThatWouldStopIt()
     {
         await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true }, "/files");
         await WithVolumes!.UpdateAsync("db", spec => spec.Task.Placement.Constraints.Add("node.id==a"));
@@ -123,8 +123,8 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
 
         var problem = await RemedyAsync("copy the files", () => CtlAsync("volume release /files --node b"));
 
-        Assert.Equal(2, problem.Remedies.Count);
-        Assert.StartsWith("delete it on b", problem.Remedies[1].Text);
+        Assert.StartsWith("let its services run on b", problem.Remedies[1].Text);
+        Assert.StartsWith("swarmctl volume release", Assert.Single(problem.Remedies.SelectMany(r => r.Commands)));
     }
 
     private async Task ReportPathsAsync(string node, string lineage, ulong inode)
