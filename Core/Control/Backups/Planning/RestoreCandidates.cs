@@ -159,7 +159,10 @@ public sealed record RestoreCandidates(
 
         // No WAL leads to the present chain. The history tells which base backups its content still descends from.
         return wal.Uploads.Bases
-            .SelectMany(first => new[] { WalPoints.Alone(first), points.Reach(first) })
+            .SelectMany(first => new[] { AtItsEnd(first), points.Reach(first) })
             .DistinctBy(point => point.Id);
+
+        // A base backup has the commits up to its end, and its own time is that of its start.
+        static BackupSnapshot AtItsEnd(BackupSnapshot first) => new(WalPoints.Alone(first)) { Time = first.Wal.Until };
     }
 }
