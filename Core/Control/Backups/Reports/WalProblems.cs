@@ -28,10 +28,6 @@ internal static class WalProblems
         }
 
         var chain = row.OpenChain();
-        var volume = all.Find(other => other.Id == row.Id)!;
-        var loss = LossForecasts.RecoveryPointOf(view, volume, now).Time is { } time
-            ? $"the loss of its machine would cost what was written since {time.ToDateTimeOffset():u}"
-            : "the loss of its machine would cost all its data";
         if (WalSources.MayRun(view, row) && !WalStatus.IsStreaming(view, row, now))
         {
             var silent = WalSources.SilentNodeOf(view, row);
@@ -39,7 +35,8 @@ internal static class WalProblems
             var remedy = peer is not null && !view.IsConnected(peer.Id)
                 ? MachineRemedies.Start(view, peer)
                 : Remedy.Manual("remove the cause, if it has one; the stream then goes on by itself");
-            var symptom = Warning($"its WAL is not streaming, so {loss}: {WalStatus.CauseOf(view, row, now)}", remedy);
+            var cause = WalStatus.CauseOf(view, row, now);
+            var symptom = Warning($"its WAL is not streaming, so {Loss()}: {cause}", remedy);
             var since = row.BehindSince ?? (row.State == WalStream.Types.State.Current ? chain?.CreatedAt : null);
             var hasLasted = now - (silent is null ? since : row.CheckedAt)?.ToDateTimeOffset() >= MaxLag;
             return hasLasted ? symptom : symptom with { Severity = Severity.Advice };
@@ -54,7 +51,7 @@ internal static class WalProblems
         if (chain?.NodeId == unit.NodeId && row.ReceiverError.Length > 0)
         {
             var retry = Remedy.Manual("remove the cause on one of them; they are tried every five minutes");
-            return Warning($"no other node can receive its WAL, so {loss}: {row.ReceiverError}", retry);
+            return Warning($"no other node can receive its WAL, so {Loss()}: {row.ReceiverError}", retry);
         }
 
         if (WalStatus.LossOf(row, now) is { } lost)
@@ -63,6 +60,15 @@ internal static class WalProblems
         }
 
         return null;
+
+        // The forecast plans every volume of the node, so a healthy stream does not ask for it.
+        string Loss()
+        {
+            var volume = all.Find(other => other.Id == row.Id)!;
+            return LossForecasts.RecoveryPointOf(view, volume, now).Time is { } time
+                ? $"the loss of its machine would cost what was written since {time.ToDateTimeOffset():u}"
+                : "the loss of its machine would cost all its data";
+        }
 
         Symptom Warning(string cause, params Remedy[] remedies) =>
             BackupProblems.SymptomOf(unit, ProblemKinds.BackupStream, Severity.Warning, cause, remedies);
