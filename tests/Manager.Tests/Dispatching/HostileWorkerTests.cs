@@ -19,6 +19,8 @@ namespace SwarmOrleans.Tests.Unit.Silo;
 public sealed class HostileWorkerTests : IAsyncDisposable
 {
     private const int RequestsOfEachKind = 80;
+    private const int MaxAttempts = 5;
+    private const long StreamClosed = 5;
 
     private static readonly StatusCode[] Proper =
     [
@@ -108,15 +110,32 @@ public sealed class HostileWorkerTests : IAsyncDisposable
     // The client can leave a write pending after its call has ended, even past the call's deadline.
     private async Task<StatusCode> AnswerInTimeAsync(GrpcChannel worker, MethodDescriptor method, List<byte[]> messages)
     {
-        try
+        for (var attempt = 1; ; attempt++)
         {
-            return await AnswerAsync(worker, method, messages).WaitAsync(TimeSpan.FromSeconds(25), _life.Token);
-        }
-        catch (TimeoutException)
-        {
-            return StatusCode.DeadlineExceeded;
+            try
+            {
+                return await AnswerAsync(worker, method, messages).WaitAsync(TimeSpan.FromSeconds(25), _life.Token);
+            }
+            catch (TimeoutException)
+            {
+                return StatusCode.DeadlineExceeded;
+            }
+            catch (Exception e) when (attempt < MaxAttempts && IsClosedConnection(e))
+            {
+                // The manager has not answered this request, so it is sent again.
+            }
         }
     }
+
+    // A client that is short of CPU can write to a stream that has ended. The server then closes the connection, as
+    // HTTP/2 requires, and that ends every other call on it.
+    private static bool IsClosedConnection(Exception? error) => error switch
+    {
+        null => false,
+        HttpProtocolException protocol => protocol.ErrorCode == StreamClosed,
+        RpcException call => IsClosedConnection(call.Status.DebugException),
+        _ => IsClosedConnection(error.InnerException),
+    };
 
     private async Task<StatusCode> AnswerAsync(GrpcChannel worker, MethodDescriptor method, List<byte[]> messages)
     {
@@ -145,14 +164,15 @@ public sealed class HostileWorkerTests : IAsyncDisposable
 
             return StatusCode.OK;
         }
-        catch (RpcException e)
+        catch (RpcException e) when (!IsClosedConnection(e))
         {
             return e.StatusCode;
         }
         catch (InvalidOperationException)
         {
             // The manager had answered before all was sent.
-            return call.GetStatus().StatusCode;
+            var status = call.GetStatus();
+            return IsClosedConnection(status.DebugException) ? throw new RpcException(status) : status.StatusCode;
         }
     }
 
