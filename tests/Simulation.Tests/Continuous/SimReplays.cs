@@ -35,12 +35,20 @@ internal sealed class SimReplays(SimWorld world)
     /// <summary>Base backups wait while this is set, as those of a large database would.</summary>
     public bool HoldsBases { get; set; }
 
+    /// <summary>The uploads of WAL fail meanwhile.</summary>
+    public bool HoldsUploads { get; set; }
+
     /// <summary>The record that some files have at a position; null if no server has written those bytes.</summary>
     public WalEntry? Find(MemorySegments files, ulong start, uint timeline) => Postgres.Entries
         .LastOrDefault(entry => entry.Record.Start == start && MemorySegments.Have([files], entry.Record, timeline));
 
     public async Task UploadAsync(WalCommand command, WalSpan span, MemorySegments files)
     {
+        if (HoldsUploads)
+        {
+            throw new NodeStreamException("the upload was interrupted", isTransient: true);
+        }
+
         var repository = world.Target.Open(command.Access, Repository, command.Item.Password);
         var snapshot = new BackupSnapshot(command.Item.Snapshot) { Wal = span.Clone() };
         var upload = await repository.UploadAsync("", snapshot, isLive: false, [], CancellationToken.None);

@@ -2,6 +2,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Control.Nodes;
 using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Tests.Simulation.Continuous;
 
@@ -76,6 +77,40 @@ public sealed class WalForkTests
         await db.Auditor.ReplayRangesAsync();
         var command = $"backup restore shop --before {meanwhile:O}";
         Assert.Equal(db.StateAt(meanwhile), await db.Operator.RestoreAsync(command));
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Receiver_ThatDiesBeforeItsFirstUpload_LeavesNoGap_UnlessTheServerRestarts(bool restarts) =>
+        Database.Run(async db =>
+    {
+        var replays = db.World.Wal.Replays;
+        var former = db.Chain.Id;
+        db.IsAudited = false;
+        replays.HoldsUploads = true;
+        await db.Shop.Get<ISwarmStore>().CommitAsync(EndOfChain(db), CancellationToken.None);
+        await db.Shop.UntilAsync("it has a base", () => db.Bases!.LastGood.Snapshot.Wal.ChainId != former);
+        var chain = db.Chain;
+        replays.HoldsBases = true;
+        await db.World.PauseAsync(2);
+        var meanwhile = db.Now.AddSeconds(5);
+        if (restarts)
+        {
+            db.CrashServer();
+        }
+
+        await db.Operator.LoseAsync(chain.NodeId);
+        replays.HoldsUploads = false;
+        await db.World.PauseAsync(90);
+
+        Assert.DoesNotContain(replays.Snapshots, s => s.Mode == BackupMode.Wal && s.Wal.ChainId == chain.Id);
+        Assert.Equal(!restarts, db.Point!.IsStreaming);
+        if (!restarts)
+        {
+            var command = $"backup restore shop --before {meanwhile:O}";
+            Assert.Equal(db.StateAt(meanwhile), await db.Operator.RestoreAsync(command));
+        }
     });
 
     [Fact]
@@ -179,6 +214,13 @@ public sealed class WalForkTests
 
         Assert.Equal(isEarlier ? null : db.Row.OpenChain()!.Id, parent?.ChainId);
     });
+
+    private static StoreTransaction EndOfChain(Database db)
+    {
+        var row = db.Row!.Clone();
+        WalChains.End(row, "the test needs a first chain", db.Now);
+        return new StoreTransaction().Update(row);
+    }
 
     private static async Task RestoreAsync(Database db, string kind, Action? beforeLast = null)
     {

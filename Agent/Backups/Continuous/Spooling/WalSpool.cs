@@ -177,7 +177,7 @@ internal sealed class WalSpool(ISpoolFiles files)
 
         _journal.HasJoined = fork is null
             ? Layout.AreEqual(files.Kept, files.Incoming, LastSegment, end)
-            : Repeats(files.Incoming, fork);
+            : fork.Digest.IsEmpty || Repeats(files.Incoming, fork);
         _journal.Seal = _journal.HasJoined ? "" : "the server's WAL differs from what it had sent before";
         Save();
         return _journal.HasJoined;

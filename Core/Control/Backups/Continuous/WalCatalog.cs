@@ -61,7 +61,9 @@ public sealed class WalCatalog(IEnumerable<BackupSnapshot> snapshots)
         {
             var parts = Follow(fork.ChainId, start);
             var count = parts.FindIndex(part => part.Wal.End >= fork.Position) + 1;
-            if (count == 0)
+
+            // The continuing chain repeats everything from the fork's start, which can be all that is needed.
+            if (count == 0 && fork.Start > start)
             {
                 return [];
             }

@@ -52,7 +52,9 @@ public static class WalChains
 
         // The comparison would miss a rollback to between the spool's end and that of the base backup.
         var isBaseAhead = lastBase?.ChainId == chain.Id && lastBase.End > span.End;
-        if (isBaseAhead && lastBase!.Server.StartTime != server.StartTime)
+        var isParentAhead = span.Parent is { Digest.IsEmpty: true } parent && parent.Position > span.End;
+        var baseServer = isParentAhead ? former : lastBase?.Server;
+        if ((isBaseAhead || isParentAhead) && baseServer!.StartTime != server.StartTime)
         {
             return "the server has restarted before the WAL of its base backup was received";
         }
@@ -70,7 +72,32 @@ public static class WalChains
         }
 
         var hasWal = described.OldestPosition <= tip.Start && described.Position >= tip.Position;
-        return hasWal && DifferenceOf(tip.Server, described.Server) is null ? new WalFork(tip) { Server = null } : null;
+        var isProvable = !tip.Digest.IsEmpty || tip.Server.StartTime == described.Server.StartTime;
+        var isSame = isProvable && DifferenceOf(tip.Server, described.Server) is null;
+        return hasWal && isSame ? new WalFork(tip) { Server = null } : null;
+    }
+
+    /// <summary>
+    /// Lets the next chain continue the base backup of an open chain that has no upload yet. No digest exists of its
+    /// WAL, so only the run of the server that has made it can do that.
+    /// </summary>
+    public static void NoteBase(WalStream row, WalSpan? first)
+    {
+        if (row.History?.Tip is not null || first?.Until is null || first.ChainId != row.OpenChain()?.Id)
+        {
+            return;
+        }
+
+        row.History ??= new WalHistory();
+        row.History.Tip = new WalFork
+        {
+            ChainId = first.ChainId,
+            Position = first.End,
+            Start = first.Start - (first.Start % first.Server.SegmentBytes),
+            Until = first.Until,
+            Since = first.Until,
+            Server = first.Server,
+        };
     }
 
     /// <summary>Makes a node the receiver. On another node, that is a new chain.</summary>

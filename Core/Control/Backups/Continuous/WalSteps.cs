@@ -71,6 +71,7 @@ public sealed class WalSteps(StoreView view)
         var source = _sources.GetValueOrDefault(row.Id);
         row.ClaimId = source?.Claim.Id ?? row.ClaimId;
         row.Service = source?.Claim.Service ?? row.Service;
+        WalChains.NoteBase(row, WalFacts.RecordOf(view, row)?.LastGood?.Snapshot.Wal);
         if (source is not { Refusal: "" })
         {
             WalChains.End(row, source?.Refusal ?? "continuous backups were off, or the service was removed", now);
