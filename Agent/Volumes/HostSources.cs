@@ -84,6 +84,9 @@ internal sealed class HostSources(string root, string mountTable, TimeProvider t
         }
     }
 
+    /// <summary>Whether a path exists, and is no directory.</summary>
+    public bool IsFile(string path) => File.Exists(root + path);
+
     /// <summary>Creates a directory with the mode that the engine gives to a missing bind source.</summary>
     /// <exception cref="TaskException">That fails.</exception>
     public void Create(string path)

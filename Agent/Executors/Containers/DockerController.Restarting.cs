@@ -3,6 +3,7 @@ using Docker.DotNet;
 using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Agent.Lifecycle;
+using SwarmOrleans.Agent.Volumes;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Executors;
@@ -60,12 +61,20 @@ internal sealed partial class DockerController : IRestartableContainer
             await StartContainerAsync(cancellationToken);
         }
         catch (TaskException e) when (e is { IsTemporary: false, InnerException: DockerApiException refusal }
-            && refusal.StatusCode != HttpStatusCode.NotFound)
+            && refusal.StatusCode != HttpStatusCode.NotFound
+            && !HasDirectoryForFile(e.Message))
         {
             // If the container or one of its networks is gone, only a new task helps.
             throw new StartRefusedException(e.Message, e);
         }
     }
+
+    // The engine binds a directory in place of a missing file. The container keeps it when the file has returned.
+    private bool HasDirectoryForFile(string error) =>
+        error.Contains("not a directory", StringComparison.Ordinal)
+        && task.Spec.Container.Mounts.Any(mount => mount.Type == Mount.Types.Type.Bind
+            && error.Contains(mount.Source, StringComparison.Ordinal)
+            && HostSources.Local.IsFile(mount.Source));
 
     async Task IRestartableContainer.AttachAsync(CancellationToken cancellationToken)
     {

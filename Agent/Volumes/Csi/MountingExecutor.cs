@@ -26,7 +26,7 @@ internal sealed class MountingExecutor(IExecutor inner, VolumeMounter volumes) :
 
     public Task PrefetchAsync(ContainerSpec spec, CancellationToken cancellationToken) => inner.PrefetchAsync(spec, cancellationToken);
 
-    public Task<string?> CheckSuccessorAsync(
+    public Task<SuccessorRefusal?> CheckSuccessorAsync(
         SwarmTask task, ContainerSpec successor, CancellationToken cancellationToken) =>
         inner.CheckSuccessorAsync(task, successor, cancellationToken);
 

@@ -87,6 +87,26 @@ public sealed class BindBackupTests : BackupLabTest
         AssertStepsPassed();
     }
 
+    [Fact]
+    public async Task ReadOnlyFile_Returns_AfterTheEngineHasPutADirectoryInItsPlace()
+    {
+        const string Up = "swarmctl compose up --no-push-local --pull never";
+        await StartAsync(new LabOptions { Hosts = 1 }, "restic");
+        await Hosts[0].WriteAsync($"{Shop}/compose.yaml", """
+            services:
+              web: {image: tiny, restart: always, volumes: ["./site.conf:/site.conf:ro"]}
+            """);
+        await InShopAsync($"echo 1 > site.conf; {Up}");
+        Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
+        await EnableAsync();
+        await InShopAsync($"rm site.conf; mkdir site.conf; {Up} --force-recreate");
+        await Hosts[0].InsideAsync("shop_web", "test -d /site.conf");
+
+        await CtlAsync("backup restore shop --force");
+
+        Assert.Equal("1\n", await Hosts[0].InsideAsync("shop_web", "cat /site.conf"));
+    }
+
     private Task<string> InShopAsync(string line) => RunAsync(Hosts[0], $"cd {Shop}; {line}");
 
     private async Task<string> SeenAsync()

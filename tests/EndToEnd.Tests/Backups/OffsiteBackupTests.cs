@@ -36,7 +36,7 @@ public sealed class OffsiteBackupTests : BackupLabTest
         await host.RunAsync("tar", "-C", Target, "-xzf", Path.Combine(States, archive));
         await File.WriteAllTextAsync(PasswordFile, Password, TestContext.Current.CancellationToken);
 
-        await RecoverAsync(host);
+        Assert.Matches("shop_data loses what was written since 20", await RecoverAsync(host));
 
         await Wait.UntilAsync("db runs", async () => (await host.Engine.ContainersAsync("shop_db")).Length == 1);
         Assert.Equal("Ada\nhunter2", await host.InsideAsync("shop_db", "cat /data/rows /run/secrets/token"));
