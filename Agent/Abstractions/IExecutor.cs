@@ -31,8 +31,9 @@ public interface IExecutor : IAsyncDisposable
 
     /// <summary>Why a prefetched spec certainly cannot open a running task's database; null if it may.</summary>
     /// <exception cref="TaskException">The engine does not answer.</exception>
-    Task<string?> CheckSuccessorAsync(SwarmTask task, ContainerSpec successor, CancellationToken cancellationToken) =>
-        Task.FromResult<string?>(null);
+    Task<SuccessorRefusal?> CheckSuccessorAsync(
+        SwarmTask task, ContainerSpec successor, CancellationToken cancellationToken) =>
+        Task.FromResult<SuccessorRefusal?>(null);
 
     /// <summary>The databases of a running PostgreSQL that sort with a library; null if it does not tell now.</summary>
     Task<IReadOnlyList<DatabaseCollation>?> ReadCollationsAsync(SwarmTask task, CancellationToken cancellationToken) =>

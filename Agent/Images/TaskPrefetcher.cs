@@ -28,9 +28,9 @@ internal sealed class TaskPrefetcher(Func<SwarmTask> task, IExecutor executor, T
     /// <summary>Serves requests until <paramref name="running"/> ends, so that no report of a pull comes after that of the task's end.</summary>
     /// <param name="running">The wait for the task's exit.</param>
     /// <param name="answered">The request that was reported last.</param>
-    /// <param name="report">Gets a request, its error or an empty text, and whether that is a refusal.</param>
+    /// <param name="report">Gets a request, its error or an empty text, and the refusal if that is one.</param>
     public async Task DuringAsync(
-        Task running, Func<Timestamp?> answered, Action<ImagePrefetch, string, bool> report)
+        Task running, Func<Timestamp?> answered, Action<ImagePrefetch, string, SuccessorRefusal?> report)
     {
         while (!running.IsCompleted)
         {
@@ -47,7 +47,7 @@ internal sealed class TaskPrefetcher(Func<SwarmTask> task, IExecutor executor, T
             superseded.Cancel();
             if (await pull is { } result && !running.IsCompleted)
             {
-                report(request, result.Error, result.IsRefusal);
+                report(request, result.Error, result.Refusal);
             }
         }
 
@@ -55,7 +55,7 @@ internal sealed class TaskPrefetcher(Func<SwarmTask> task, IExecutor executor, T
     }
 
     // Null if it was cancelled.
-    private async Task<(string Error, bool IsRefusal)?> PullAsync(
+    private async Task<(string Error, SuccessorRefusal? Refusal)?> PullAsync(
         ContainerSpec spec, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
@@ -64,7 +64,7 @@ internal sealed class TaskPrefetcher(Func<SwarmTask> task, IExecutor executor, T
             {
                 await executor.PrefetchAsync(spec, cancellationToken);
                 var refusal = await executor.CheckSuccessorAsync(task(), spec, cancellationToken);
-                return (refusal ?? "", refusal is not null);
+                return (refusal?.Reason ?? "", refusal);
             }
 #pragma warning disable CA1031 // No failure of a pull may end the running task.
             catch (Exception e)
@@ -72,7 +72,7 @@ internal sealed class TaskPrefetcher(Func<SwarmTask> task, IExecutor executor, T
             {
                 if (!cancellationToken.IsCancellationRequested && (e is not TaskException { IsTemporary: true } || attempt == MaxAttempts))
                 {
-                    return (e.Message.Length > MaxError ? e.Message[..MaxError] : e.Message, false);
+                    return (e.Message.Length > MaxError ? e.Message[..MaxError] : e.Message, null);
                 }
             }
 

@@ -100,6 +100,7 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
                 PrefetchedFor = _status.PrefetchedFor,
                 PrefetchError = _status.PrefetchError,
                 RefusesSuccessor = _status.RefusesSuccessor,
+                RefusesLibrary = _status.RefusesLibrary,
                 Warnings = { _status.Warnings.Union(Warnings) },
             };
             AddNotes(status);
@@ -158,7 +159,7 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
         }
     }
 
-    public void ReportPrefetch(ImagePrefetch request, string error, bool isRefusal)
+    public void ReportPrefetch(ImagePrefetch request, string error, SuccessorRefusal? refusal)
     {
         lock (_lock)
         {
@@ -166,7 +167,8 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
             {
                 PrefetchedFor = request.RequestedAt,
                 PrefetchError = error,
-                RefusesSuccessor = isRefusal,
+                RefusesSuccessor = refusal is not null,
+                RefusesLibrary = refusal is { IsOfLibrary: true },
             });
         }
     }

@@ -87,6 +87,11 @@ public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider t
             _watchesCrashes = recent.Count > 0;
         }
 
-        return [.. decided.OfType<Release>().Select(next => new StoreTransaction().Update(next))];
+        var amended = running.Select(release => ReleaseDecisions.AmendedSpecs(view, release)).OfType<ReleaseSpecs>();
+        return
+        [
+            .. amended.Select(specs => new StoreTransaction().Update(specs)),
+            .. decided.OfType<Release>().Select(next => new StoreTransaction().Update(next)),
+        ];
     }
 }

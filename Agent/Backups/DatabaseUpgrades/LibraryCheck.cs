@@ -1,3 +1,4 @@
+using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Backups;
@@ -12,7 +13,7 @@ internal sealed class LibraryCheck(
     private const int FirstRecordingMajor = 15;
 
     /// <returns>Null if the library stays, if no database depends on it, or if the tag is another one.</returns>
-    public async Task<string?> FindRefusalAsync(ContainerSpec next, PostgresImage image)
+    public async Task<SuccessorRefusal?> FindRefusalAsync(ContainerSpec next, PostgresImage image)
     {
         var tag = next.Image.Split('@')[0];
         if (tag != task.Spec.Container.Image.Split('@')[0] || image.Library.Length == 0)
@@ -37,8 +38,9 @@ internal sealed class LibraryCheck(
         var rebuild = running.Major >= FirstRecordingMajor
             ? "as \"swarmctl status\" then says"
             : "with reindexdb --all";
-        return $"{tag} now has {image.Library} instead of {running.Library}, which can break the indexes on text, "
-            + $"so the running server is kept; name a tag with {running.Library}{example}, or move on: "
+        var reason = $"{tag} now has {image.Library} instead of {running.Library}, which can break the indexes on "
+            + $"text, so the server keeps its image; name a tag with {running.Library}{example}, or move on: "
             + $"run \"swarmctl service stop {name}\", deploy again, and rebuild the indexes {rebuild}";
+        return new SuccessorRefusal(reason, IsOfLibrary: true);
     }
 }

@@ -1,3 +1,4 @@
+using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Databases;
 
@@ -14,7 +15,7 @@ internal sealed class SuccessorCheck(
     private readonly ContainerSpec _running = task.Spec.Container;
 
     /// <returns>Null if it may work, or if it is meant to start without that data.</returns>
-    public async Task<string?> FindRefusalAsync(ContainerSpec next, Func<Task<PostgresImage?>> probeAsync)
+    public async Task<SuccessorRefusal?> FindRefusalAsync(ContainerSpec next, Func<Task<PostgresImage?>> probeAsync)
     {
         var own = DatabaseSpecs.HolderOf(_running.Mounts, data);
         if (own is null || !next.Mounts.Any(mount => HasSameFiles(mount, own)))
@@ -67,7 +68,7 @@ internal sealed class SuccessorCheck(
     private async Task<uint?> MajorAtAsync(string directory) =>
         PostgresImage.MajorIn(await readAsync(Path.GetFullPath($"/{directory}/PG_VERSION")));
 
-    private string Refusal(string cause, uint major, PostgresImage image, Mount own)
+    private SuccessorRefusal Refusal(string cause, uint major, PostgresImage image, Mount own)
     {
         var layout = $"the mount at {own.Target}";
         if (DatabaseSpecs.DataVariableOf(_running) is { } variable)
@@ -81,6 +82,6 @@ internal sealed class SuccessorCheck(
             0 => $"keep {layout}",
             _ => $"keep version {major} and {layout}, or undo an upgrade with \"swarmctl backup undo\"",
         };
-        return $"PostgreSQL {image.Major} {cause}, so the running server is kept; {remedy}";
+        return new SuccessorRefusal($"PostgreSQL {image.Major} {cause}, so the running server is kept; {remedy}");
     }
 }

@@ -20,7 +20,7 @@ public sealed partial class DockerExecutor
     private IsolatedContainers Isolated => field ??= new IsolatedContainers(_engine.Client, FilesDirectory);
 
     /// <inheritdoc />
-    public async Task<string?> CheckSuccessorAsync(
+    public async Task<SuccessorRefusal?> CheckSuccessorAsync(
         SwarmTask task, ContainerSpec successor, CancellationToken cancellationToken)
     {
         if (successor.Mounts.Count == 0 || task.Spec.Container is null)

@@ -55,7 +55,7 @@ public sealed class SuccessorCheckTests
     [Covers("BAK-111")]
     [InlineData("postgres:15@new", "glibc 2.41", "2.36", "2.41 instead of glibc 2.36.*15-bookworm.*service stop db")]
     [InlineData("postgres:15", "musl", "2.36", "musl instead of")]
-    [InlineData("postgres:15@new", "glibc 2.41", "silent", "is kept")]
+    [InlineData("postgres:15@new", "glibc 2.41", "silent", "keeps its image")]
     [InlineData("postgres:15@new", "glibc 2.41", "none", "^$")]
     [InlineData("postgres:15@new", "glibc 2.31", "2.31", "^$")]
     [InlineData("postgres:15@new", "glibc 2.36", "silent", "^$")]
@@ -111,7 +111,7 @@ public sealed class SuccessorCheckTests
     };
 
     // The first of the versions that have data is the running one.
-    private Task<string?> CheckAsync(ContainerSpec next, PostgresImage image, params uint[] versions)
+    private async Task<string?> CheckAsync(ContainerSpec next, PostgresImage image, params uint[] versions)
     {
         var running = ImageOf(versions[0]) with { Library = "glibc 2.36", Release = "bookworm" };
         var files = versions.ToDictionary(major => $"{ImageOf(major).Data}/PG_VERSION", major => $"{major}\n");
@@ -123,7 +123,9 @@ public sealed class SuccessorCheckTests
         task.Spec.Container.Image = "postgres:15@old";
         var library = new LibraryCheck(
             task, () => Task.FromResult<PostgresImage?>(running), () => Task.FromResult(_databases));
-        return new SuccessorCheck(task, running.Data, path => Task.FromResult(files.GetValueOrDefault(path)), library)
-            .FindRefusalAsync(next, () => Task.FromResult<PostgresImage?>(image));
+        var check = new SuccessorCheck(task, running.Data, p => Task.FromResult(files.GetValueOrDefault(p)), library);
+        var refusal = await check.FindRefusalAsync(next, () => Task.FromResult<PostgresImage?>(image));
+        Assert.Equal(refusal?.Reason.Contains("indexes", StringComparison.Ordinal), refusal?.IsOfLibrary);
+        return refusal?.Reason;
     }
 }

@@ -39,12 +39,17 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
         PullAsync(Behaviour.Of(spec.Image), cancellationToken);
 
     // An image with the tag pg18 opens only the data of another with that tag.
-    public Task<string?> CheckSuccessorAsync(
+    public Task<SuccessorRefusal?> CheckSuccessorAsync(
         SwarmTask task, ContainerSpec successor, CancellationToken cancellationToken)
     {
+        if (successor.Image == Restores.KeptImageTests.MovedImage && task.Spec.Container.Image != successor.Image)
+        {
+            return Task.FromResult<SuccessorRefusal?>(new SuccessorRefusal("another library", IsOfLibrary: true));
+        }
+
         var differs = (task.Spec.Container.Image == Restores.UpgradeFaults.NewImage)
             != (successor.Image == Restores.UpgradeFaults.NewImage);
-        return Task.FromResult(differs ? "it cannot open the data" : null);
+        return Task.FromResult(differs ? new SuccessorRefusal("it cannot open the data") : null);
     }
 
     public ITaskController CreateController(SwarmTask task, ITaskFiles files)
