@@ -54,7 +54,7 @@ public sealed class MovedTagTests : BackupLabTest
         Assert.Equal(server, await Node.Engine.ContainersAsync("shop_db"));
         await RunAsync(Node, "swarmctl status; sed -i 's/LANG:/CHANGED: yes, LANG:/' shop/compose.yaml");
         Assert.Matches(Warning, await RunAsync(Node, $"{Up} 2>&1"));
-        await Node.InsideAsync("shop_db", "printenv CHANGED");
+        await Node.InsideAsync("shop_db", "test -n \"$CHANGED\"");
         Assert.Equal("2000\n", await SqlAsync(Found));
 
         await RunAsync(Node, $"swarmctl service stop shop_db; {Up}");
