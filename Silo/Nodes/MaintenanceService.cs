@@ -7,7 +7,11 @@ namespace SwarmOrleans.Silo.Maintenance;
 
 /// <summary>Reboots, retirements and replacements over gRPC.</summary>
 internal sealed class MaintenanceService(
-    SshDestinations destinations, Reboots reboots, Retirements retirements, Replacements replacements)
+    SshDestinations destinations,
+    Reboots reboots,
+    Retirements retirements,
+    Replacements replacements,
+    FailureForecaster failures)
     : NodeMaintenance.NodeMaintenanceBase
 {
     public override Task<MaintenanceResponse> SetSshDestination(
@@ -37,6 +41,10 @@ internal sealed class MaintenanceService(
 
     public override Task<MaintenancePlan> ReplaceNode(ReplaceNodeRequest request, ServerCallContext context) =>
         AnswerAsync(() => replacements.ReplaceAsync(request, context.CancellationToken));
+
+    public override Task<FailureForecast> ForecastFailures(
+        ForecastFailuresRequest request, ServerCallContext context) =>
+        AnswerAsync(() => failures.ForecastAsync(context.CancellationToken));
 
     private static Task<MaintenanceResponse> RunAsync(Func<Task> call) => AnswerAsync(async () =>
     {

@@ -17,6 +17,7 @@ internal static class MaintenanceServices
         services.AddSingleton<Retirements>();
         services.AddSingleton<RetirementRunner>();
         services.AddSingleton<Replacements>();
+        services.AddSingleton<FailureForecaster>();
         services.AddSingleton(s => new ManagerListInterceptor(s.Replica()));
         services.AddRpc<MaintenanceService>(LargestRequest);
     }

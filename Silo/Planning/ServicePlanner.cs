@@ -84,6 +84,29 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
             cancellationToken);
     }
 
+    /// <summary>The state once the swarm has done all that it does by itself after a node has gone DOWN.</summary>
+    public Task<StoreView> PlanDeathAsync(StoreView view, Node node, CancellationToken cancellationToken) => TryAsync(
+        async (_, _, clock) =>
+        {
+            var trial = new TrialStore(view, clock);
+            var down = new Node(node) { Status = new NodeStatus(node.Status) { State = NodeStatus.Types.State.Down } };
+            await trial.CommitAsync(new StoreTransaction().Update(down), cancellationToken);
+            var bounds = Bounds();
+            var serviceIds = view.Tasks.OfNode(node.Id).Where(task => task.IsWanted()).Select(task => task.ServiceId);
+            foreach (var service in serviceIds.Distinct().Order().Select(view.Find<Service>).OfType<Service>())
+            {
+                clock.Restart();
+                var plan = await RunAsync(trial, clock, service, bounds, cancellationToken);
+                if (plan.CutShort is { Length: > 0 } limit)
+                {
+                    throw UseCaseException.Precondition($"{view.NodeName(node.Id)} has too many tasks: {limit}");
+                }
+            }
+
+            return trial.Current;
+        },
+        cancellationToken);
+
     /// <summary>The forecast of updates of nodes, with the plans of the services that they affect.</summary>
     public async Task<PlanNodeUpdatesResponse> PlanNodeUpdatesAsync(
         PlanNodeUpdatesRequest request, IManagerHealth managers, CancellationToken cancellationToken)

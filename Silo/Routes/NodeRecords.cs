@@ -38,18 +38,30 @@ public sealed class NodeRecords
             return new NodeRecordsResult([], []);
         }
 
-        var began = _time.GetTimestamp();
         var hosts = VisitedHosts.In(view).Order(StringComparer.Ordinal).ToList();
-        var answers = new List<IPAddress[]?>();
-        foreach (var batch in hosts.Chunk(MaxAtOnce).TakeWhile(_ => _time.GetElapsedTime(began) < LastStart))
-        {
-            var names = batch.Select(VisitedHosts.NameOf);
-            answers.AddRange(await Task.WhenAll(names.Select(name => _lookup.ResolveAsync(name, cancellationToken))));
-        }
-
+        var answers = await ResolveAsync(hosts, cancellationToken);
         return new NodeRecordsResult(
             [.. hosts.Where((_, i) => own.Overlaps(answers.ElementAtOrDefault(i) ?? []))],
             [.. hosts.Where((_, i) => answers.ElementAtOrDefault(i) is null)]);
+    }
+
+    /// <summary>By node, the names whose records lead to it and to none of the others.</summary>
+    internal async Task<ILookup<string, string>> FindSoleOwnersAsync(
+        List<string> nodeIds, CancellationToken cancellationToken)
+    {
+        var view = _store.Current;
+        var owners = nodeIds.ConvertAll(id => (Id: id, Addresses: AddressOwners.Of(view, id)));
+        var hosts = VisitedHosts.In(view).Order(StringComparer.Ordinal).ToList();
+        var found = new List<(string NodeId, string Host)>();
+        foreach (var (host, answer) in hosts.Zip(await ResolveAsync(hosts, cancellationToken)))
+        {
+            if (owners.FindAll(owner => owner.Addresses.Overlaps(answer ?? [])) is [var only])
+            {
+                found.Add((only.Id, host));
+            }
+        }
+
+        return found.ToLookup(entry => entry.NodeId, entry => entry.Host);
     }
 
     /// <summary>The warnings for a node that has just been removed.</summary>
@@ -70,6 +82,20 @@ public sealed class NodeRecords
         }
 
         return warnings;
+    }
+
+    // Null for a lookup that has failed. The list ends where the time has.
+    private async Task<List<IPAddress[]?>> ResolveAsync(List<string> hosts, CancellationToken cancellationToken)
+    {
+        var began = _time.GetTimestamp();
+        var answers = new List<IPAddress[]?>();
+        foreach (var batch in hosts.Chunk(MaxAtOnce).TakeWhile(_ => _time.GetElapsedTime(began) < LastStart))
+        {
+            var names = batch.Select(VisitedHosts.NameOf);
+            answers.AddRange(await Task.WhenAll(names.Select(name => _lookup.ResolveAsync(name, cancellationToken))));
+        }
+
+        return answers;
     }
 
     internal static string Join(IReadOnlyList<string> names) =>

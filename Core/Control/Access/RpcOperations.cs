@@ -48,7 +48,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "IngressControl", "RetryCertificate SetMaintenance"),
         (Operation.Write, Ours + "LocalVolumeControl", "RemoveLocalVolume ReleaseLocalVolume ClaimLocalVolume MoveLocalVolume PlanVolumeMoves CancelVolumeOperation"),
         (Operation.Write, Ours + "NodeMaintenance", "PlanReboot BeginReboot EndReboot PlanReplacement ReplaceNode"),
-        (Operation.Write, Ours + "NodeMaintenance", "PlanRetirement RetireNode CancelRetirement"),
+        (Operation.Write, Ours + "NodeMaintenance", "PlanRetirement RetireNode CancelRetirement ForecastFailures"),
         (Operation.Write, Ours + "Locking", "Unlock"),
         (Operation.Write, Ours + "Stacks", "BeginDeployment DeployStack RemoveStack"),
         (Operation.Write, Ours + "ReleaseControl", "RollBackStack"),

@@ -35,7 +35,8 @@ public sealed class RetirementRemedyTests : RemedyTest
         var world = new MaintenanceWorld();
         WithVolumes = world.Swarm;
         EachSecond = () => world.AdvanceAsync(steps: 1);
-        MoreServices.Add(new MaintenanceService(new(Store), world.Reboots, world.Retirements, world.Replacements));
+        MoreServices.Add(
+            new MaintenanceService(new(Store), world.Reboots, world.Retirements, world.Replacements, failures: null!));
         return world.Retirements.BeginAsync(new() { NodeId = "a" }, Stop);
     }
 }

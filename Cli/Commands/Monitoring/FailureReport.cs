@@ -1,0 +1,55 @@
+using System.CommandLine;
+using Grpc.Core;
+using SwarmOrleans.Cli.Contexts;
+using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands.Monitoring;
+
+/// <summary><c>swarmctl doctor --failures</c>.</summary>
+internal static class FailureReport
+{
+    public static async Task WriteAsync(GlobalOptions globals, ParseResult result, CancellationToken cancellationToken)
+    {
+        FailureForecast forecast;
+        try
+        {
+            var client = new NodeMaintenance.NodeMaintenanceClient(globals.Connect(result));
+            forecast = await client.ForecastFailuresAsync(new(), cancellationToken: cancellationToken);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            throw new CommandException("--failures: the manager is too old for it; upgrade it first");
+        }
+
+        if (globals.IsJson(result))
+        {
+            globals.WriteJson(forecast);
+        }
+        else
+        {
+            Write(forecast, globals.Output);
+        }
+    }
+
+    public static void Write(FailureForecast forecast, TextWriter output)
+    {
+        foreach (var node in forecast.Nodes)
+        {
+            output.WriteLine($"If {node.NodeName} dies{(node.Costs.Count > 0 ? ":" : ", every service stays up.")}");
+            foreach (var cost in node.Costs)
+            {
+                output.WriteLine($"  {cost.Text}");
+                if (cost.Prevention.Length > 0)
+                {
+                    output.WriteLine($"    Prevention: {cost.Prevention}");
+                }
+            }
+        }
+
+        if (forecast.Omitted > 0)
+        {
+            output.WriteLine($"{forecast.Omitted} more nodes are left out.");
+        }
+    }
+}
