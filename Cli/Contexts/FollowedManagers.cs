@@ -10,7 +10,8 @@ internal sealed class FollowedManagers
     /// <summary>The file with the user's own ssh destinations, as lines of "node=ID URL".</summary>
     public const string OwnFileName = "machines";
 
-    private const string FileName = "managers";
+    public const string FileName = "managers";
+
     private const string ClusterKey = "cluster=";
     private const string NodeKey = "node=";
 

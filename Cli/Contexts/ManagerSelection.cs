@@ -85,7 +85,8 @@ internal sealed class ManagerSelection(Func<string, CallInvoker>? connect)
 
     private string DescribeCall(RpcException e) => (e.Status.DebugException?.GetBaseException().Message, _context) switch
     {
-        ({ } cause, { } context) when e.StatusCode is StatusCode.Unavailable or StatusCode.Internal => $"cannot reach a manager of context {context.Name}: {cause}",
+        ({ } cause, { } context) when e.StatusCode is StatusCode.Unavailable or StatusCode.Internal =>
+            $"cannot reach a manager of context {context.Name}: {SilentManagers.Explain(cause)}",
         ({ } cause, _) when e.StatusCode == StatusCode.Unavailable =>
             $"cannot connect to the manager's control socket: {cause}; check that swarmd is running as a manager, and --socket or SWARM_SOCKET",
         _ => e.Status.Detail,

@@ -42,14 +42,55 @@ public sealed class TargetFlags
         Description = "PEM file with the CA certificate of the S3 server",
     };
 
+    private Option<string?>? _urlOption;
+
+    private Option<string?>[] Files => [_password, _environment, _sshKey, _knownHosts, _caCertificate];
+
+    private string UrlName => _urlOption?.Name ?? _url.Name;
+
     public void AddTo(Command command)
     {
         command.Add(_url);
-        command.Add(_password);
-        command.Add(_environment);
-        command.Add(_sshKey);
-        command.Add(_knownHosts);
-        command.Add(_caCertificate);
+        Array.ForEach(Files, command.Add);
+    }
+
+    /// <summary>For a command that also works without a target, which an option then names.</summary>
+    public void AddTo(Command command, string optionName, string purpose)
+    {
+        _urlOption = new(optionName) { Description = $"{purpose}: {_url.Description}", HelpName = _url.Name };
+        _password.Required = false;
+        command.Add(_urlOption);
+        Array.ForEach(Files, command.Add);
+    }
+
+    /// <summary>Whether that option is given.</summary>
+    /// <exception cref="FormatException">It lacks the password, or a file is named without it.</exception>
+    public bool IsGiven(ParseResult result)
+    {
+        var hasUrl = result.GetValue(_urlOption!) is not null;
+        if (!hasUrl && Array.Find(Files, file => result.GetValue(file) is not null) is { } needless)
+        {
+            throw new FormatException($"{needless.Name}: needs {UrlName}");
+        }
+
+        if (hasUrl && result.GetValue(_password) is null)
+        {
+            throw new FormatException($"{_password.Name}: is required with {UrlName}");
+        }
+
+        return hasUrl;
+    }
+
+    /// <summary>The flags and the contents of files from which <see cref="Read"/> gets the same values.</summary>
+    public List<(string Flag, string Content)> FilesOf(TargetAccess access, string password)
+    {
+        var variables = access.Environment.Select(pair => $"{pair.Key}=\"{Escape(pair.Value)}\"\n");
+        string[] contents =
+            [password, string.Concat(variables), access.SshKey, access.KnownHosts, access.CaCertificate];
+        return [.. Files.Select(file => file.Name).Zip(contents).Where(file => file.Second.Length > 0)];
+
+        static string Escape(string value) =>
+            string.Concat(value.Select(letter => letter is '\\' or '"' or '$' ? $"\\{letter}" : $"{letter}"));
     }
 
     /// <summary>Reads the files.</summary>
@@ -60,7 +101,7 @@ public sealed class TargetFlags
         var password = ReadText(result, _password).Trim();
         var access = new TargetAccess
         {
-            Url = WithoutTrailingSlashes(result.GetValue(_url)!),
+            Url = WithoutTrailingSlashes((_urlOption is null ? result.GetValue(_url) : result.GetValue(_urlOption))!),
             Environment = { ReadEnvironment(result) },
             SshKey = ReadText(result, _sshKey),
             KnownHosts = ReadText(result, _knownHosts),
@@ -79,7 +120,7 @@ public sealed class TargetFlags
         var field = error.Split(':')[0];
         var flag = field switch
         {
-            "target" => _url.Name,
+            "target" => UrlName,
             "environment" => _environment.Name,
             "ssh_key" => _sshKey.Name,
             "known_hosts" => _knownHosts.Name,

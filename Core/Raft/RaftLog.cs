@@ -78,6 +78,9 @@ public sealed class RaftLog : IConsensusLog
     /// <summary>Index of the last entry applied to this replica.</summary>
     public long LastAppliedIndex => _wal.AppliedIndex;
 
+    /// <summary>The place of the last entry in this member's log.</summary>
+    public (long Term, long Index) LastEntry => _wal.LastEntry;
+
     /// <summary>The term as the engine counts, stored before anybody hears of it: this member has voted in no later one.</summary>
     internal long EngineTerm => ((IPersistentState)_wal).Term;
 

@@ -62,6 +62,13 @@ internal static class RecoverCommand
         TimeProvider time,
         CancellationToken cancellationToken)
     {
+        if (options.IsDryRun)
+        {
+            await new RecoveryPreview(options, new ResticRepositories(time), time)
+                .WriteAsync(output, options.PrintsFields, cancellationToken);
+            return;
+        }
+
         var directory = options.StateDirectory;
         if (startsService)
         {
@@ -90,7 +97,9 @@ internal static class RecoverCommand
         finally
         {
             // An operator who has to start swarmd by hand needs it too.
-            RecoverySummary.Write(output, recovery);
+            Action<TextWriter, RecoveryMarker> write =
+                options.PrintsFields ? RecoverySummary.WriteFields : RecoverySummary.Write;
+            write(output, recovery);
         }
 
         if (!startsService)

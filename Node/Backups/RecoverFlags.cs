@@ -35,6 +35,10 @@ internal sealed class RecoverFlags(Option<string> stateDirectory)
         AllowMultipleArgumentsPerToken = true,
     };
 
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "only show what would be lost" };
+
+    private readonly Option<bool> _fields = new("--fields") { Description = "output for swarmctl", Hidden = true };
+
     public void AddTo(Command command)
     {
         _target.AddTo(command);
@@ -43,6 +47,8 @@ internal sealed class RecoverFlags(Option<string> stateDirectory)
         command.Add(_nodeWait);
         command.Add(_before);
         command.Add(_rehearse);
+        command.Add(_dryRun);
+        command.Add(_fields);
     }
 
     public RecoverOptions Read(ParseResult result, DateTimeOffset now)
@@ -80,6 +86,8 @@ internal sealed class RecoverFlags(Option<string> stateDirectory)
             NodeWait = nodeWait,
             Before = before is null ? null : Timestamps.Parse(_before.Name, before, now),
             Rehearsed = rehearsed,
+            IsDryRun = result.GetValue(_dryRun),
+            PrintsFields = result.GetValue(_fields),
             Arguments = string.Join(' ', arguments.OfType<string>()),
         };
     }

@@ -23,6 +23,11 @@ internal sealed class RecoverOptions
     /// <summary>The services and stacks to start; null for a real recovery.</summary>
     public required IReadOnlyList<string>? Rehearsed { get; init; }
 
+    public bool IsDryRun { get; init; }
+
+    /// <summary>The output is lines of NAME=VALUE.</summary>
+    public bool PrintsFields { get; init; }
+
     /// <summary>The arguments that decide what is staged. A command with the same ones resumes.</summary>
     public required string Arguments { get; init; }
 }

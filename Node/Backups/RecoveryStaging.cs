@@ -113,16 +113,7 @@ internal sealed class RecoveryStaging(
     {
         var view = backup.Current;
         var snapshot = backups.Chosen;
-        var recovered = new RecoveredState(view, time.GetUtcNow())
-        {
-            Access = options.Access,
-            Password = options.Password,
-            NodeWait = options.NodeWait,
-            Before = options.Before,
-            Snapshot = snapshot,
-            Series = backups.SeriesAt(time.GetUtcNow()),
-            Rehearsal = options.Rehearsed is null ? null : RehearsalScope.Of(view, options.Rehearsed),
-        };
+        var recovered = backups.Recover(view, time.GetUtcNow());
         var managers = view.All<Manager>().Select(manager => manager.Addr).Order(StringComparer.Ordinal).ToList();
         if (recovered.Rehearsal is null)
         {
@@ -135,9 +126,7 @@ internal sealed class RecoveryStaging(
         var seeded = store.Current;
         var cluster = seeded.Cluster ?? throw new InvalidDataException("the backup has no cluster");
         var address = Addresses.Advertised(options.Advertise ?? IPEndPoint.Parse(NodeCommand.DefaultListenAddress));
-        var restores = seeded.All<VolumeRestore>().Where(restore => restore.IsRecovery).ToList();
-        var binds = restores.Count(restore => restore.Bind is not null);
-        var losses = await new RecoveryLosses(store, repositories, time).ReadAsync(cancellationToken);
+        var outlook = await new RecoveryLosses(store, repositories, time).ReadAsync(cancellationToken);
         var marker = new RecoveryMarker
         {
             Arguments = options.Arguments,
@@ -145,9 +134,7 @@ internal sealed class RecoveryStaging(
             Address = address.ToString(),
             ClusterId = cluster.Id,
             BackupTime = snapshot.Time.ToDateTimeOffset(),
-            Counts = $"services: {seeded.Count<Service>()}, secrets: {seeded.Count<Secret>()}, "
-                + $"images: {seeded.Count<StoredImage>()}, volumes: {restores.Count - binds}"
-                + (binds > 0 ? $", bind mounts: {binds}" : ""),
+            Counts = RecoverySummary.CountsOf(seeded),
             RetiredNodes = [.. recovered.RetiredNodes.Select(NameOf).Order(StringComparer.Ordinal)],
             OldManagerAddresses = managers,
             Workers = seeded.Count<Node>(),
@@ -157,7 +144,7 @@ internal sealed class RecoveryStaging(
             UnlockKey = ClusterLocking.UnlockKeyOf(cluster)?.Text,
             BindMounts = [.. recovered.BindMounts.Order(StringComparer.Ordinal)],
             UnreadableIds = backups.UnreadableIds,
-            Losses = losses,
+            Losses = outlook.Losses,
             IncompleteImages = [.. incomplete.Select(NameOf)],
         };
         marker.Save(_directory);
@@ -208,7 +195,7 @@ internal sealed class RecoveryStaging(
         }
     }
 
-    private static string NameOf(Node node) => node.Description?.Hostname is { Length: > 0 } name ? name : node.Id;
+    public static string NameOf(Node node) => node.Description?.Hostname is { Length: > 0 } name ? name : node.Id;
 
     private static string NameOf(StoredImage image) =>
         image.Tags.Count > 0 ? $"{image.Name}:{image.Tags[0]}" : $"{image.Name}@{image.Digest}";

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Net;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Daemon.Recovering;
 
@@ -8,6 +10,24 @@ internal static class RecoverySummary
 {
     public static string TimeOf(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    public static string CountsOf(StoreView recovered)
+    {
+        var restores = recovered.All<VolumeRestore>().Where(restore => restore.IsRecovery).ToList();
+        var binds = restores.Count(restore => restore.Bind is not null);
+        return $"services: {recovered.Count<Service>()}, secrets: {recovered.Count<Secret>()}, "
+            + $"images: {recovered.Count<StoredImage>()}, volumes: {restores.Count - binds}"
+            + (binds > 0 ? $", bind mounts: {binds}" : "");
+    }
+
+    /// <summary>For swarmctl, which adds machines and unlocks by itself.</summary>
+    public static void WriteFields(TextWriter output, RecoveryMarker recovery)
+    {
+        foreach (var note in NotesOf(recovery))
+        {
+            output.WriteLine($"note={note.ReplaceLineEndings(" ")}");
+        }
+    }
 
     public static void Write(TextWriter output, RecoveryMarker recovery)
     {

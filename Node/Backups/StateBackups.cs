@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Restic;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Backups;
@@ -50,9 +51,20 @@ internal sealed class StateBackups(
         return new StateBackups(repository, options, list, eligible);
     }
 
-    /// <summary>The series of the recovered swarm. A rehearsal starts none.</summary>
-    public IReadOnlyList<long> SeriesAt(DateTimeOffset now) =>
-        options.Rehearsed is null ? BackupSeries.Start(list, now) : list.Series;
+    /// <summary>All complete ones, also those after the time that is asked for.</summary>
+    public IReadOnlyList<BackupSnapshot> All => list.Complete;
+
+    /// <summary>What the cluster begins with, from the state in the chosen one. A rehearsal starts no series.</summary>
+    public RecoveredState Recover(StoreView backup, DateTimeOffset now) => new(backup, now)
+    {
+        Access = options.Access,
+        Password = options.Password,
+        NodeWait = options.NodeWait,
+        Before = options.Before,
+        Snapshot = Chosen,
+        Series = options.Rehearsed is null ? BackupSeries.Start(list, now) : list.Series,
+        Rehearsal = options.Rehearsed is null ? null : RehearsalScope.Of(backup, options.Rehearsed),
+    };
 
     public async Task<SwarmStore> ReadAsync(CancellationToken cancellationToken)
     {

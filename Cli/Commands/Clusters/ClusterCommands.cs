@@ -21,6 +21,7 @@ internal static class ClusterCommands
         List(globals), Inspect(globals), Update(globals), JoinCommandLine.Create(globals), LockingCommands.UnlockKey(globals), LockingCommands.Unlock(globals),
         BackupCommands.Backup(globals), BackupCommands.Restore(globals), ClusterStatusCommand.Create(globals),
         MachineCommands.Create(globals), MachineCommands.Upgrade(globals), MaintenanceCommands.Reboot(globals),
+        RecoverCommand.Create(globals),
     };
 
     private static Command List(GlobalOptions globals)

@@ -27,7 +27,7 @@ internal static class StatusDeadline
         var message = $"context {context.Name} ({string.Join(", ", context.Endpoints)}) {silence}";
         if (!context.IsSsh || !globals.Terminal.HasError)
         {
-            throw new CommandException($"{message}; check the connection, and swarmd there");
+            throw new CommandException($"{message}; check the connection, and swarmd there\n{SilentManagers.WayOut}");
         }
 
         await globals.Error.WriteLineAsync($"Warning: {message}; still waiting, in case ssh asks for input");

@@ -76,7 +76,8 @@ public static class QuorumProblems
             + "Without quorum nothing is rescheduled, and other problems go unnoticed";
         var lost = Join(silent.Select(probe => view.NodeName(probe.ManagerId)));
         var locked = Join(absent.Except(silent).Select(probe => view.NodeName(probe.ManagerId)));
-        var force = $"only if {lost} will never run again, restart swarmd on {self} with --force-new-cluster";
+        var force = $"only if {lost} will never run again, run \"swarmctl cluster recover\" from your laptop, "
+            + $"or restart swarmd on {self} with --force-new-cluster";
         if (view.Cluster?.GroupOrigin is not null)
         {
             force += " (if it has that flag already, first delete force-new-cluster.used in its state directory)";

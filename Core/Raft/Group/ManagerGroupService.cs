@@ -87,6 +87,7 @@ public sealed class ManagerGroupService(RaftLog log, ILogConsumer consumer, Keyr
             ReadsParts = true,
             Place = request.NodeId.Length > 0 ? placeOf(request.NodeId) : 0,
         };
+        (response.LastLogTerm, response.LastLogIndex) = log.LastEntry;
         if (leadership.IsLeader)
         {
             response.Unreachable.AddRange(log.Members.Where(m => !m.IsReachable).Select(m => m.Address));

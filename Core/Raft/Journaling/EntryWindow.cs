@@ -20,6 +20,17 @@ internal sealed class EntryWindow
     /// <param name="entries">What follows it.</param>
     public EntryWindow(long baseIndex, long baseTerm, List<JournalEntry> entries) => (_base, _baseTerm, _entries) = (baseIndex, baseTerm, entries);
 
+    public (long Term, long Index) Last
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return (TermOf(LastIndex), LastIndex);
+            }
+        }
+    }
+
     public long LastIndex
     {
         get

@@ -85,6 +85,9 @@ internal sealed class JournaledLog : WriteAheadLog, IPersistentState, IAuditTrai
     /// <summary>Index of the last entry applied.</summary>
     public long AppliedIndex => _applier.Applied.Value;
 
+    /// <summary>The place of the last entry, by which Raft compares logs.</summary>
+    public (long Term, long Index) LastEntry => _entries.Last;
+
     /// <summary>Index of the last entry known to be committed.</summary>
     public long CommittedIndex => _applier.Committed.Value;
 

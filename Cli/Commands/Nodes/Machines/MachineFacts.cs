@@ -61,6 +61,10 @@ internal sealed class MachineFacts(Fields fields, DateTimeOffset now)
 
     public CreationRecord? Creation => CreationRecord.Parse(fields["creation"]);
 
+    public RecoveryRecord? Recovery => RecoveryRecord.Parse(fields["recovery"]);
+
+    public QuorumRecord? Quorum => QuorumRecord.Parse(fields["quorum"]);
+
     public UpgradeRecord? Upgrade => UpgradeRecord.Parse(fields["upgrade"]);
 
     public RebootRecord? Reboot => RebootRecord.Parse(fields["reboot"]);

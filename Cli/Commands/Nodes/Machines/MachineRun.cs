@@ -40,6 +40,9 @@ internal sealed class MachineRun(TextWriter output, ContextStore contexts, Cance
     /// <summary>Why <see cref="ConnectAsync"/> has failed, by URL.</summary>
     public Dictionary<string, string> Unreachable { get; } = [];
 
+    /// <summary>Whether <see cref="ConnectAsync"/> has logged in on the machine of some manager.</summary>
+    public bool HasReachedManager { get; private set; }
+
     /// <summary>The URLs on the command line.</summary>
     public HashSet<string> GivenUrls { get; } = [];
 
@@ -78,6 +81,7 @@ internal sealed class MachineRun(TextWriter output, ContextStore contexts, Cance
                 var installed = facts.HasPackage ? $", swarmorleans {facts.Installed}" : "";
                 machine.Say($"{facts.System} {facts.Architecture}{installed}");
                 machines.Add(machine);
+                HasReachedManager |= machine.IsManager;
             }
             catch (IOException e)
             {

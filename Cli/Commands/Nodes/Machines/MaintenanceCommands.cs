@@ -111,13 +111,16 @@ internal static class MaintenanceCommands
                 run,
                 SwarmOf(globals, result, run),
                 InventoryOf(globals, result, run),
-                question => result.GetValue(force) ? Task.CompletedTask : ConfirmAsync(globals, input, question, run),
+                question => result.GetValue(force) ? Task.CompletedTask : ConfirmAsync(question),
                 first => new RestoreWait(globals, result).FinishAsync(first, run.Stopping))
             {
                 TakesNewest = result.GetValue(newest),
             };
             return await replacement.RunAsync(
                 RequireName(result.GetValue(name)!), SshUrl.Of(result.GetValue(host)!), result.GetValue(package));
+
+            Task ConfirmAsync(string question) =>
+                MaintenanceCommands.ConfirmAsync(globals, input, question, "the node was not replaced", run);
         });
     }
 
@@ -125,7 +128,9 @@ internal static class MaintenanceCommands
     private static string RequireName(string name) =>
         name.Length > 0 ? name : throw new CommandException("NODE: must not be empty");
 
-    private static async Task ConfirmAsync(GlobalOptions globals, TextReader input, string question, MachineRun run)
+    /// <summary>Throws unless the user agrees.</summary>
+    public static async Task ConfirmAsync(
+        GlobalOptions globals, TextReader input, string question, string refusal, MachineRun run)
     {
         await run.Output.FlushAsync(run.Stopping);
         await globals.Error.WriteAsync($"{question} [y/N] ");
@@ -137,7 +142,7 @@ internal static class MaintenanceCommands
 
         if (answer.Trim().ToUpperInvariant() is not ("Y" or "YES"))
         {
-            throw new CommandException("the node was not replaced");
+            throw new CommandException(refusal);
         }
     }
 }

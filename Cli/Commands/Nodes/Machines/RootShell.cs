@@ -60,7 +60,8 @@ internal sealed class RootShell(Stream connection) : IRootShell
                 $"the login prints \"{text}\"; a shell's startup files must be silent without a terminal");
         }
 
-        await SendAsync(Script("inspect.sh") + Script("change.sh") + Script("maintain.sh"), cancellationToken);
+        string[] scripts = ["inspect.sh", "change.sh", "maintain.sh", "recover.sh"];
+        await SendAsync(string.Concat(scripts.Select(Script)), cancellationToken);
     }
 
     public async Task<bool> RunAsync(

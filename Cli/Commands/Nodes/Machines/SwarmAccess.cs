@@ -1,10 +1,11 @@
 using Grpc.Core;
+using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
 
-/// <summary>Reads a swarm, with a timeout and never from a stale state.</summary>
+/// <summary>Reads a swarm, with a timeout, and from a stale state only if it is told to.</summary>
 internal sealed class SwarmAccess(CallInvoker manager, MachineRun run)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(45);
@@ -15,8 +16,13 @@ internal sealed class SwarmAccess(CallInvoker manager, MachineRun run)
 
     public NodeMaintenance.NodeMaintenanceClient Maintenance { get; } = new(manager);
 
-    public CallOptions Options =>
-        new(deadline: run.Time.GetUtcNow().UtcDateTime + CallTimeout, cancellationToken: run.Stopping);
+    /// <summary>A manager without a leader answers with what it knows.</summary>
+    public bool AllowsStaleReads { get; init; }
+
+    public CallOptions Options => new(
+        AllowsStaleReads ? new Metadata { { StaleReadNotice.Header, "allowed" } } : null,
+        run.Time.GetUtcNow().UtcDateTime + CallTimeout,
+        run.Stopping);
 
     public static string Describe(RpcException error)
     {
@@ -31,7 +37,7 @@ internal sealed class SwarmAccess(CallInvoker manager, MachineRun run)
         }
 
         var cause = error.Status.DebugException?.GetBaseException().Message;
-        return cause is null ? error.Status.Detail : $"cannot reach a manager: {cause}";
+        return cause is null ? error.Status.Detail : $"cannot reach a manager: {SilentManagers.Explain(cause)}";
     }
 
     public async Task<Cluster> ClusterAsync()

@@ -78,6 +78,7 @@ internal sealed class SwarmPackage(MachineRun run, Inventory inventory, List<Nod
             }
         }
 
-        throw new CommandException($"--package: is required, since no manager has {_running} for {architecture}");
+        throw new CommandException(
+            $"--package: is required, since no manager keeps the package file of {_running} for {architecture}");
     }
 }

@@ -108,6 +108,8 @@ join_swarm() { # TOKEN ADDRESS...
   forget upgrade
   forget reboot
   forget retired
+  forget recovery
+  forget quorum
   state=$(option '--state-dir|-d' /var/lib/swarmd)
   [ "$state" = /var/lib/swarmd ] || set -- --state-dir "$state" "$@"
   # Up to 0.4.0, swarmd unpacks a library.

@@ -63,6 +63,8 @@ inspect() {
   fact system-state "$(systemctl is-system-running)"
   fact enabled "$(systemctl is-enabled swarmd)"
   fact retired "$(cat $records/retired)"
+  fact recovery "$(cat $records/recovery)"
+  fact quorum "$(cat $records/quorum)"
   fact synchronized "$(timeout 5 timedatectl show --property NTPSynchronized --value)"
   fact time "$(date +%s)"
 }

@@ -11,6 +11,9 @@ internal static class UpgradeBackup
 {
     public static string FolderOf(MachineRun run) => Path.GetFullPath(Path.Combine(run.Contexts.Root, "backups"));
 
+    /// <param name="run">The command.</param>
+    /// <param name="swarm">If it allows stale reads, the backup needs no leader.</param>
+    /// <param name="passphrase">Empty for the unlock key, or else a generated one.</param>
     public static async Task SaveAsync(MachineRun run, SwarmAccess swarm, string passphrase)
     {
         var cluster = await swarm.ClusterAsync();
@@ -24,7 +27,7 @@ internal static class UpgradeBackup
         }
 
         var path = Path.Combine(folder, $"{cluster.Id}-{run.Time.GetUtcNow():yyyyMMdd'T'HHmmss}Z.backup");
-        var request = new BackupRequest { Passphrase = passphrase };
+        var request = new BackupRequest { Passphrase = passphrase, AllowStale = swarm.AllowsStaleReads };
         await BackupCommands.SaveAsync(swarm.Manager, request, path, run.Stopping);
         await run.Output.WriteLineAsync($"Saved a state backup as {path}, encrypted with {key}");
     }

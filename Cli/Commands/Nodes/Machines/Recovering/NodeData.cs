@@ -1,0 +1,37 @@
+using SwarmOrleans.Cli.Objects;
+using SwarmOrleans.Contracts;
+
+namespace SwarmOrleans.Cli.Commands.Nodes;
+
+/// <summary>The volumes and bound files on the swarm's nodes, with their backups.</summary>
+internal sealed class NodeData(IReadOnlyList<LocalVolume> volumes, ListBackupsResponse backups)
+{
+    public static async Task<NodeData> ReadAsync(SwarmAccess swarm)
+    {
+        var volumes = await new LocalVolumeControl.LocalVolumeControlClient(swarm.Manager)
+            .ListLocalVolumesAsync(new ListLocalVolumesRequest(), swarm.Options);
+        var backups = await new BackupControl.BackupControlClient(swarm.Manager)
+            .ListBackupsAsync(new ListBackupsRequest(), swarm.Options);
+        return new NodeData(volumes.Volumes, backups);
+    }
+
+    /// <summary>A sentence for each volume or path of a node; none if it holds no data.</summary>
+    public List<string> Of(Node node)
+    {
+        var own = volumes.Where(volume => volume.NodeId == node.Id).ToList();
+        var covered = backups.Backups
+            .Where(info => info.NodeName == Lookup.NameOf(node) && info.RecoveryPoint is not null)
+            .ToList();
+        var names = own.Select(volume => volume.Name)
+            .Union(covered.Select(info => info.Volume))
+            .Except(covered.SelectMany(info => info.NestedPaths));
+        return [.. names.Order(StringComparer.Ordinal).Select(name => $"{name}, {FateOf(name)}")];
+
+        string FateOf(string name) => covered.Find(info => info.Volume == name)?.RecoveryPoint switch
+        {
+            { Time: { } time } => $"whose backups reach {time.ToDateTimeOffset():u} or later",
+            _ when own.Exists(v => v.Name == name && v.State == LocalVolume.Types.State.Stale) => "an old copy",
+            _ => "which has no backup",
+        };
+    }
+}
