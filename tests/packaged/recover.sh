@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # One server runs examples/counter, and is lost with its disk; a new laptop recovers it with "cluster recover". The
 # swarm then grows to three, loses two, and is repaired. Each command is killed three times, and repeated. As root.
-# Usage: [SEED=1] [AUTOLOCK=1] [TARGET=/srv/checkout/target] tests/packaged/recover.sh PACKAGE.deb
+# Usage: [SEED=1] [AUTOLOCK=1] [SHORT=1] [TARGET=/srv/checkout/target] tests/packaged/recover.sh PACKAGE.deb
+# SHORT leaves out the rehearsal and the refusals beside the old server. TARGET replaces the S3 server.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 LAB=$(mktemp -d /tmp/packaged-XXXX)
@@ -147,7 +148,7 @@ prepare_laptop "${1:?PACKAGE.deb}" "$1"
 echo "  seed ${SEED:=1}"
 RANDOM=$SEED
 set_up
-beside_the_old_server
+[ -n "${SHORT:-}" ] || beside_the_old_server
 from_backups
 after_lost_quorum
 shows_no_secret

@@ -40,7 +40,7 @@ public static class ServiceProblems
             return assessment;
         }
 
-        if (SkippedRuns.CountsAsCompleted(service))
+        if (SkippedRuns.CountsAsCompleted(service) || IsLeftOutOfRehearsal(view, service))
         {
             return assessment;
         }
@@ -79,6 +79,11 @@ public static class ServiceProblems
         RouteProblems.AddClosedPorts(assessment, view, service);
         return assessment;
     }
+
+    private static bool IsLeftOutOfRehearsal(StoreView view, Service service) =>
+        service.RecoveryHold.Length > 0
+        && view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: true } rehearsal
+        && !rehearsal.ServiceIds.Contains(service.Id);
 
     private static bool IsServer(Service service) =>
         ProxyItems.RoutesOf(service).Count > 0 || service.Spec.Endpoint?.Ports.Count > 0;

@@ -30,6 +30,20 @@ public sealed class ServiceProblemTests
         Assert.Equal((1, 1), (_world.Stored.Ready, _world.Stored.Desired));
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public async Task HeldService_CountsInARehearsal_OnlyIfItIsAPartOfIt(bool isRehearsed, int desired)
+    {
+        await Swarm.DeployAsync(ReleaseWorld.Spec("web", "good:1"));
+        var held = new Service(Swarm.Service("web")) { RecoveryHold = "it waits" };
+        var rehearsal = new Recovery { Id = Recovery.RowId, IsRehearsal = true };
+        rehearsal.ServiceIds.Add(isRehearsed ? held.Id : "other");
+        Swarm.Commit(new StoreTransaction().Update(held).Create(rehearsal));
+
+        Assert.Equal(desired, ServiceProblems.Of(Swarm.View, held, null, Swarm.Time.GetUtcNow()).Desired);
+    }
+
     [Fact]
     public async Task OutageOfANode_IsAsOldAsItsLoss_NotAsItsTask()
     {
