@@ -65,6 +65,7 @@ grep -q 'outside this deployer' "$work/shop.log" || fail 'another refusal was ex
 if job shop previews shop.internal preview 0; then fail 'a preview has left its domain'; fi
 grep -q 'is not granted' "$work/shop.log" || fail 'another refusal was expected'
 job shop previews '' remove 0 || fail 'removing pr-0'
+job shop previews '' remove 0 || fail 'removing pr-0 for its second event'
 
 runners=()
 for first in $(seq "$at_once"); do

@@ -3,8 +3,8 @@ on:
   push:
     branches: [main]
   pull_request:
-    types: [opened, synchronize, reopened]
-  # Unlike pull_request, it also fires during a merge conflict.
+    types: [opened, synchronize, reopened, closed]
+  # Unlike pull_request, it also fires during a merge conflict. Public repositories block it by default.
   pull_request_target:
     types: [closed]
 permissions:
@@ -32,6 +32,7 @@ jobs:
   preview:
     if: >-
       github.event_name == 'pull_request'
+      && github.event.action != 'closed'
       && github.event.pull_request.head.repo.full_name == github.repository
       && github.event.pull_request.user.login != 'dependabot[bot]'
     runs-on: self-hosted
@@ -45,14 +46,15 @@ jobs:
           DEPLOY_LOGIN: ${{ secrets.PREVIEW_LOGIN }}
           DOMAIN: preview.example.net
 
+  # It runs twice if both events fire.
   remove:
     if: >-
-      github.event_name == 'pull_request_target'
+      github.event.action == 'closed'
       && github.event.pull_request.head.repo.full_name == github.repository
       && github.event.pull_request.user.login != 'dependabot[bot]'
     runs-on: self-hosted
     steps:
-      # Never the pull request's branch: this event has the secrets, whoever wrote that.
+      # Never the pull request's branch: pull_request_target has the secrets, whoever wrote that.
       - uses: actions/checkout@v4
         with:
           ref: main
