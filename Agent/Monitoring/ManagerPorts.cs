@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Agent.Monitoring;
 
@@ -26,9 +27,9 @@ internal static class ManagerPorts
         try
         {
             var colon = manager.Addr.LastIndexOf(':');
-            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            var server = new DnsEndPoint(manager.Addr[..colon].Trim('[', ']'), HostPort(manager.Addr[(colon + 1)..]));
             var begin = time.GetTimestamp();
-            await socket.ConnectAsync(new DnsEndPoint(manager.Addr[..colon].Trim('[', ']'), HostPort(manager.Addr[(colon + 1)..])), timeout.Token);
+            using var socket = await TcpConnector.ConnectAsync(server, timeout.Token);
             path.RoundTrip = Duration.FromTimeSpan(time.GetElapsedTime(begin));
             return (path, ((IPEndPoint)socket.LocalEndPoint!).Address);
         }

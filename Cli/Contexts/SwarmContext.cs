@@ -1,5 +1,6 @@
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Cli.Contexts;
 
@@ -23,7 +24,10 @@ internal sealed record SwarmContext(string Name, IReadOnlyList<string> Endpoints
             var followed = follows ? new FollowedManagers(this) : null;
             if (!IsSsh)
             {
-                var connector = new LoginConnector(Endpoints.Concat(followed?.Endpoints ?? []), Directory);
+                var connector = new LoginConnector(Endpoints.Concat(followed?.Endpoints ?? []), Directory)
+                {
+                    Connect = TcpConnector.ConnectAsync,
+                };
                 var left = connector.ExpiresAt - TimeProvider.System.GetUtcNow();
                 if (left > TimeSpan.Zero && left < WarningPeriod)
                 {

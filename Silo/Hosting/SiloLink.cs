@@ -6,6 +6,7 @@ using Orleans.Runtime;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Raft.Transport;
 using SwarmOrleans.Store;
+using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Silo.Hosting;
 
@@ -108,8 +109,7 @@ public sealed class SiloLink(ISwarmStore store) : IConnectionListenerFactory
             if (address is DnsEndPoint name)
             {
                 // Orleans dials only IP addresses, and not each of a name's need answer.
-                using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-                await socket.ConnectAsync(name, cancellationToken);
+                using var socket = await TcpConnector.ConnectAsync(name, cancellationToken);
                 var ip = ((IPEndPoint)socket.RemoteEndPoint!).Address;
                 address = new IPEndPoint(ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4() : ip, name.Port);
             }

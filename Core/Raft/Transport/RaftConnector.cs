@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
+using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Raft.Transport;
 
@@ -17,10 +18,9 @@ public sealed class RaftConnector(EndPoint own, Func<EndPoint, SslClientAuthenti
     /// <inheritdoc />
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = await TcpConnector.ConnectAsync(Resolve(endpoint), cancellationToken);
         try
         {
-            await socket.ConnectAsync(Resolve(endpoint), cancellationToken);
             var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
             var tls = options(endpoint);
             tls.ApplicationProtocols = [new SslApplicationProtocol(RaftListener.Protocol)];

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -7,6 +8,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Security;
 
@@ -67,8 +69,8 @@ public sealed partial class CfsslClient(SecurityConfig security, TimeProvider ti
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
         try
         {
-            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(uri.Host, uri.IsDefaultPort ? DefaultPort : uri.Port, ending.Token);
+            var server = new DnsEndPoint(uri.Host, uri.IsDefaultPort ? DefaultPort : uri.Port);
+            using var socket = await TcpConnector.ConnectAsync(server, ending.Token);
             await using var tls = new SslStream(new NetworkStream(socket));
             var options = Options(rootPem);
             options.TargetHost = uri.Host;
@@ -85,7 +87,13 @@ public sealed partial class CfsslClient(SecurityConfig security, TimeProvider ti
     private async Task<byte[]> AskAsync(IReadOnlyList<string> urls, byte[] rootPem, CfsslRequest request, CancellationToken cancellationToken)
     {
         var failure = new ExternalAuthorityException("no external CA is configured for this root", isFinal: false);
-        using var client = new HttpClient(new SocketsHttpHandler { SslOptions = Options(rootPem), UseProxy = false })
+        using var handler = new SocketsHttpHandler
+        {
+            SslOptions = Options(rootPem),
+            UseProxy = false,
+            ConnectCallback = TcpConnector.ConnectCallback,
+        };
+        using var client = new HttpClient(handler)
         {
             MaxResponseContentBufferSize = MaxReplyLength,
             Timeout = Timeout.InfiniteTimeSpan,

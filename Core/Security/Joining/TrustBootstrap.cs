@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Grpc.Net.Client;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Security;
 
@@ -77,22 +78,17 @@ internal sealed class TrustBootstrap : IDisposable
 
     private async ValueTask<Stream> ConnectAsync(EndPoint server, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        using var limit = new CancellationTokenSource(timeout, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            await socket.ConnectAsync(server, cancellationToken).AsTask().WaitAsync(timeout, _time, cancellationToken);
+            var socket = await TcpConnector.ConnectAsync(server, either.Token);
             ServerIp = TcpDialer.Unmapped(socket.RemoteEndPoint).Address.ToString();
             return new NetworkStream(socket, ownsSocket: true);
         }
-        catch (TimeoutException)
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            socket.Dispose();
             throw new IOException($"no TCP connection within {timeout.TotalSeconds} s; check the address and firewall");
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
         }
     }
 

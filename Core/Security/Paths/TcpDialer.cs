@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Security;
 
@@ -17,20 +18,8 @@ internal static class TcpDialer
         return new DnsEndPoint(uri.IdnHost, uri.Port);
     }
 
-    public static async Task<NetworkStream> ConnectAsync(EndPoint server, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(server, cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    public static async Task<NetworkStream> ConnectAsync(EndPoint server, CancellationToken cancellationToken) =>
+        new(await TcpConnector.ConnectAsync(server, cancellationToken), ownsSocket: true);
 
     /// <summary>A dual-stack socket reports IPv4 addresses as IPv6 ones.</summary>
     public static IPEndPoint Unmapped(EndPoint? ofSocket)

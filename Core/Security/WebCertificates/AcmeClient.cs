@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Utilities.Retries;
+using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Security;
 
@@ -36,7 +37,11 @@ public sealed class AcmeClient(HttpMessageHandler handler, AcmeSpec spec, AcmeKe
     public static HttpMessageHandler HandlerFor(AcmeSpec spec)
     {
         ArgumentNullException.ThrowIfNull(spec);
-        var handler = new SocketsHttpHandler { AllowAutoRedirect = false };
+        var handler = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            ConnectCallback = TcpConnector.ConnectCallback,
+        };
         if (spec.CaCertificates.Length > 0)
         {
             handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };

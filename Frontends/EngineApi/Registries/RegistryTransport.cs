@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.EngineApi.Registries;
 
@@ -39,7 +40,11 @@ internal sealed class RegistryTransport(IReadOnlyCollection<string> insecureRegi
             Load(file, authorities, identities);
         }
 
-        var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout };
+        var handler = new SocketsHttpHandler
+        {
+            ConnectTimeout = ConnectTimeout,
+            ConnectCallback = TcpConnector.ConnectCallback,
+        };
         handler.PlaintextStreamFilter = (context, _) =>
         {
             // A proxy may yet refuse the tunnel.

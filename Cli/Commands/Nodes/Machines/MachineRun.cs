@@ -3,6 +3,7 @@ using Grpc.Core;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
 
@@ -35,7 +36,8 @@ internal sealed class MachineRun(TextWriter output, ContextStore contexts, Cance
 
     public Func<string, CancellationToken, Task<OutsideView>> Resolve { get; init; } = OutsideView.OfAsync;
 
-    public Downloads Downloads { get; init; } = new(() => new SocketsHttpHandler(), TimeProvider.System);
+    public Downloads Downloads { get; init; } =
+        new(() => new SocketsHttpHandler { ConnectCallback = TcpConnector.ConnectCallback }, TimeProvider.System);
 
     /// <summary>Why <see cref="ConnectAsync"/> has failed, by URL.</summary>
     public Dictionary<string, string> Unreachable { get; } = [];
