@@ -41,7 +41,7 @@ internal static class Redaction
                     Password = "",
                 };
             case NotificationChannel channel:
-                var withoutUrl = new NotificationChannel(channel) { Url = "" };
+                var withoutUrl = new NotificationChannel(channel) { Url = "", SmtpUrl = "", Email = null };
 
                 // Causes can quote a task's error.
                 withoutUrl.Announced.Clear();

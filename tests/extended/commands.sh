@@ -129,6 +129,7 @@ team_builds() {
     end_to_end -class '*.TeamBuildTests'
 }
 addresses() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.ManagerPathTests' -class '*.LastingAddressTests'; }
+email() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -class '*.EmailTests'; }
 node_paths() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.NodePathTests'; }
 lost_agent() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.LostAgentTests'; }
 job_upgrade() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.JobUpgradeTests'; }

@@ -10,7 +10,7 @@ namespace SwarmOrleans.Cli.Commands.Monitoring;
 /// <summary><c>swarmctl notify</c>: manages the channels that are told about problems.</summary>
 internal static class NotifyCommands
 {
-    private const string Formats = "webhook, slack, discord, ntfy or heartbeat";
+    private const string Formats = "webhook, slack, discord, ntfy, heartbeat or email";
     private const int MaxInput = 4096;
 
     public static Command Create(GlobalOptions globals) => new("notify", "Manage notifications about problems")
@@ -31,18 +31,32 @@ internal static class NotifyCommands
         var name = new Argument<string>("NAME") { Description = "channel name" };
         var url = new Argument<string>("URL")
         {
-            Description = "the receiver's URL, or - to read it from standard input",
+            Description = "the receiver's URL, or - to read it from standard input. For email: smtps://HOST[:PORT] "
+                + "for TLS, smtp:// for STARTTLS, or smtp+insecure:// for neither",
         };
-        var format = new Option<string>("--format") { Description = Formats, DefaultValueFactory = _ => "webhook" };
+        var format = new Option<string>("--format")
+        {
+            Description = $"{Formats}; by default email for an SMTP server, and else webhook",
+        };
         var label = new Option<string>("--label") { Description = "names this swarm in messages" };
         var command = new Command("add", "Add a notification channel") { name, url, format, label };
+        var emailFlags = new EmailFlags(globals);
+        foreach (var option in emailFlags.Options)
+        {
+            command.Add(option);
+        }
+
         command.SetAction(async (result, cancellationToken) =>
         {
+            var isUrlInInput = result.GetValue(url) == "-";
+            var receiver = isUrlInInput ? ReadUrl(globals) : result.GetValue(url)!;
+            var chosen = result.GetValue(format) is { } word ? ParseFormat(word) : DefaultFormat(receiver);
             var request = new AddChannelRequest
             {
                 Name = result.GetValue(name)!,
-                Format = ParseFormat(result.GetValue(format)!),
-                Url = result.GetValue(url) == "-" ? ReadUrl(globals) : result.GetValue(url),
+                Format = chosen,
+                Url = receiver,
+                Email = emailFlags.Read(result, chosen, isUrlInInput),
                 Label = result.GetValue(label) ?? "",
             };
             if (request is { Format: ChannelFormat.Heartbeat, Label.Length: > 0 })
@@ -50,13 +64,16 @@ internal static class NotifyCommands
                 throw new CommandException("--label: a heartbeat has no message to show it in");
             }
 
-            await CapabilityCheck.RequireAsync(
-                globals.Client(result), [NodeCapabilities.Notifications], cancellationToken);
+            var needed = request.Email is null ? NodeCapabilities.Notifications : NodeCapabilities.EmailNotifications;
+            await CapabilityCheck.RequireAsync(globals.Client(result), [needed], cancellationToken);
             var added = await Client(globals, result).AddChannelAsync(request, cancellationToken: cancellationToken);
             globals.WriteResult(result, added, added.Name);
         });
         return command;
     }
+
+    private static ChannelFormat DefaultFormat(string url) =>
+        url.StartsWith("smtp", StringComparison.OrdinalIgnoreCase) ? ChannelFormat.Email : ChannelFormat.Webhook;
 
     private static ChannelFormat ParseFormat(string text)
     {

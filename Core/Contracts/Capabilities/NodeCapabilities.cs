@@ -123,6 +123,9 @@ public static class NodeCapabilities
     /// <summary>Managers store notification channels, and send to them.</summary>
     public static NodeCapability Notifications { get; } = new("notifications", "notifications");
 
+    /// <summary>Managers send notifications through an SMTP server.</summary>
+    public static NodeCapability EmailNotifications { get; } = new("email-notifications", "notifications by email");
+
     /// <summary>Managers and proxies know redirects, wildcard hosts and compression.</summary>
     public static NodeCapability RouteOptions { get; } = new("route-options", "redirect, compress and wildcard routes")
     {
@@ -320,6 +323,7 @@ public static class NodeCapabilities
         OrderedStarts,
         StoppedSchedules,
         Notifications,
+        EmailNotifications,
         OffsiteBackups,
         Restores,
         PartialRestores,

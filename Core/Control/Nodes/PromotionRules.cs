@@ -75,6 +75,9 @@ public static class PromotionRules
         : capability == NodeCapabilities.EarlierRoutes && view.All<Service>().Any(s => s.EarlierRoutes.Count > 0)
             ? "an update"
         : capability == NodeCapabilities.Notifications && view.Count<NotificationChannel>() > 0 ? "the swarm"
+        : capability == NodeCapabilities.EmailNotifications
+            && view.All<NotificationChannel>().Any(channel => channel.Format == ChannelFormat.Email)
+            ? "the swarm"
         : capability == NodeCapabilities.OffsiteBackups
             && view.Count<BackupTarget>() + view.Count<VolumeRestore>() + view.Count<Recovery>() > 0
             ? "the swarm"

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using SwarmOrleans.Control.Monitoring;
+using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Silo.Notifying;
 
@@ -23,16 +24,18 @@ internal interface IChannelClient
     Task<DeliveryError?> SendAsync(ChannelCall call, CancellationToken cancellationToken);
 }
 
-/// <summary>Sends over HTTP. It follows no redirect, and reads only the start of a heartbeat's response.</summary>
+/// <summary>Sends emails and requests. It follows no redirect, and reads only the start of a response.</summary>
 internal sealed class ChannelClient(TimeProvider time) : IChannelClient, IDisposable
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
+    private readonly EmailSender _emails = new(time);
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
         AllowAutoRedirect = false,
         UseCookies = false,
         ConnectTimeout = RequestTimeout,
+        ConnectCallback = TcpConnector.ConnectCallback,
         MaxResponseDrainSize = 4096,
 
         // Traces would have the URL.
@@ -42,6 +45,11 @@ internal sealed class ChannelClient(TimeProvider time) : IChannelClient, IDispos
 
     public async Task<DeliveryError?> SendAsync(ChannelCall call, CancellationToken cancellationToken)
     {
+        if (call.Email is { } email)
+        {
+            return await _emails.SendAsync(email, cancellationToken);
+        }
+
         using var request = RequestOf(call);
         using var timeout = new CancellationTokenSource(RequestTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);

@@ -23,7 +23,8 @@ public sealed class TestSwarm : IAsyncDisposable
     /// <summary>More variables for the environment of a node, or of <c>swarmctl</c>, by its name.</summary>
     public Func<string, Dictionary<string, string>> EnvironmentOf { get; init; } = _ => [];
 
-    public string Swarmd { get; init; } = BuiltPrograms.Swarmd;
+    /// <summary>The program of the nodes that are started from now on.</summary>
+    public string Swarmd { get; set; } = BuiltPrograms.Swarmd;
 
     /// <summary>More arguments for a node, by its name.</summary>
     public Func<string, string[]> ArgumentsOf { get; init; } = _ => [];

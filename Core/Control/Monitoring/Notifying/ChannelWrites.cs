@@ -33,11 +33,14 @@ public sealed class ChannelWrites(ISwarmStore store, IIdSource ids)
     {
         ArgumentNullException.ThrowIfNull(request);
         Validate(request);
+        var isEmail = request.Format == ChannelFormat.Email;
         var channel = new NotificationChannel
         {
             Id = request.Name,
             Format = request.Format,
-            Url = request.Url,
+            Url = isEmail ? EmailChannels.UrlForEarlierManagers : request.Url,
+            SmtpUrl = isEmail ? request.Url : "",
+            Email = request.Email,
             Label = request.Label,
             Salt = ids.NewId(),
         };
@@ -47,6 +50,11 @@ public sealed class ChannelWrites(ISwarmStore store, IIdSource ids)
         StoreTransaction Create(StoreView view)
         {
             ManagerCapabilities.Require(view, NodeCapabilities.Notifications);
+            if (isEmail)
+            {
+                ManagerCapabilities.Require(view, NodeCapabilities.EmailNotifications);
+            }
+
             if (view.Find<NotificationChannel>(request.Name) is not null)
             {
                 throw new UseCaseException(UseCaseError.AlreadyExists, $"channel {request.Name} already exists");
@@ -101,7 +109,29 @@ public sealed class ChannelWrites(ISwarmStore store, IIdSource ids)
         RequireName(request.Name);
         if (!Enum.IsDefined(request.Format))
         {
-            throw UseCaseException.Invalid("format: must be webhook, slack, discord, ntfy or heartbeat");
+            throw UseCaseException.Invalid("format: must be webhook, slack, discord, ntfy, heartbeat or email");
+        }
+
+        if (request.Format == ChannelFormat.Email)
+        {
+            EmailChannels.Validate(request.Url, request.Email ?? new EmailSettings());
+        }
+        else
+        {
+            ValidateHttp(request);
+        }
+
+        if (request.Label.Length > MaxLabelLength || request.Label.Any(char.IsControl))
+        {
+            throw UseCaseException.Invalid($"label: must be one line of at most {MaxLabelLength} characters");
+        }
+    }
+
+    private static void ValidateHttp(AddChannelRequest request)
+    {
+        if (request.Email is not null)
+        {
+            throw UseCaseException.Invalid("email: only the format email takes these settings");
         }
 
         var isOneWord = !request.Url.Any(c => char.IsWhiteSpace(c) || char.IsControl(c));
@@ -115,11 +145,6 @@ public sealed class ChannelWrites(ISwarmStore store, IIdSource ids)
         if (request.Format == ChannelFormat.Ntfy && url!.AbsolutePath.Trim('/').Length == 0)
         {
             throw UseCaseException.Invalid("url: for ntfy, it must end with the topic");
-        }
-
-        if (request.Label.Length > MaxLabelLength || request.Label.Any(char.IsControl))
-        {
-            throw UseCaseException.Invalid($"label: must be one line of at most {MaxLabelLength} characters");
         }
     }
 }

@@ -7,7 +7,15 @@ using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 namespace SwarmOrleans.Control.Monitoring;
 
 /// <summary>An HTTP request to a channel: a POST with a JSON body, or a GET if that is null.</summary>
-public sealed record ChannelCall(Uri Url, string? Json, string EventId);
+public sealed record ChannelCall(Uri Url, string? Json, string EventId)
+{
+    /// <summary>If set, it is sent in place of the request.</summary>
+    public Email? Email { get; init; }
+}
+
+/// <summary>An email in plain text, with the server, addresses and login that send it.</summary>
+public sealed record Email(
+    SmtpServer Server, EmailSettings Settings, string Subject, string Body, DateTimeOffset Date, string MessageId);
 
 /// <summary>Puts a message into the format of its channel. No text in it can be markup or a mention. Pure.</summary>
 public static class MessageFormats
@@ -15,6 +23,7 @@ public static class MessageFormats
     private const int SlackHeader = 150;
     private const int SlackSection = 3000;
     private const int DiscordContent = 2000;
+    private const int EmailBody = 50_000;
 
     // ntfy takes 8 KiB of JSON, in which a character has up to six bytes.
     private const int NtfyMessage = 1100;
@@ -25,8 +34,14 @@ public static class MessageFormats
     {
         ArgumentNullException.ThrowIfNull(channel);
         ArgumentNullException.ThrowIfNull(message);
-        var url = new Uri(channel.Url);
         var title = MessageTexts.Title(channel, message);
+        if (channel.Format == ChannelFormat.Email)
+        {
+            var email = EmailOf(title, channel, message);
+            return new ChannelCall(new Uri(channel.SmtpUrl), Json: null, message.EventId) { Email = email };
+        }
+
+        var url = new Uri(channel.Url);
         var body = channel.Format switch
         {
             ChannelFormat.Slack => Slack(title, message),
@@ -57,6 +72,16 @@ public static class MessageFormats
 
         return brief;
     }
+
+    private static Email EmailOf(string title, NotificationChannel channel, Notification message) => new(
+        SmtpServer.Parse(channel.SmtpUrl)!,
+        channel.Email,
+
+        // A mail reader would decode what follows "=?" as an encoded word, which can hold a line break.
+        title.Replace("=?", "= ?", StringComparison.Ordinal),
+        MessageTexts.Body(message, EmailBody),
+        message.Time.ToDateTimeOffset(),
+        $"{message.EventId}@{channel.Email.From.Split('@')[1]}");
 
     // Without a version, Discord sends Retry-After in milliseconds.
     private static Uri WithApiVersion(Uri url)

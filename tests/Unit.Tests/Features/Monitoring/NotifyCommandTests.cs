@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Access;
+using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Control.Nodes;
 using SwarmOrleans.Daemon.RaftTool;
@@ -11,6 +12,8 @@ namespace SwarmOrleans.Tests.Unit.Notifying;
 public sealed class NotifyCommandTests : CommandLineTest
 {
     private const string Url = "https://hooks.test/hunter2";
+    private const string Addresses = "--from swarm@shop.test --to ops@shop.test";
+    private const string Login = "--user ana --password-file -";
 
     private readonly Receiver _receiver = new();
 
@@ -56,6 +59,87 @@ public sealed class NotifyCommandTests : CommandLineTest
         Assert.DoesNotContain("hunter2", LastError, StringComparison.Ordinal);
         var target = AuditRecords.TargetOf(World.Store.Current, new AddChannelRequest { Name = arguments[0] });
         Assert.DoesNotContain("hunter2", target, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("smtps://mail.test", "mail.test", 465, SmtpSecurity.ImplicitTls)]
+    [InlineData("smtp://mail.test/", "mail.test", 587, SmtpSecurity.StartTls)]
+    [InlineData("SMTP://[2001:db8::1]:25", "2001:db8::1", 25, SmtpSecurity.StartTls)]
+    public async Task EmailChannel_KeepsItsSettings_AndShowsNone(string url, string host, int port, SmtpSecurity tls)
+    {
+        await StoreAsync(" hunter2 \r\n", $"notify add ops {url} {Addresses} {Login}".Split(' '));
+        await DoAsync("notify", "test", "ops");
+
+        var email = _receiver.Last!.Email!;
+        Assert.Equal(new SmtpServer(host, port, tls), email.Server);
+        Assert.Equal(("ana", " hunter2 "), (email.Settings.User, email.Settings.Password));
+        Assert.Matches(@"ops +email +0", await DoAsync("notify", "ls"));
+        var stored = World.Store.Current.Find<NotificationChannel>("ops")!;
+        var shown = await DoAsync("notify", "ls", "--output", "json") + Redaction.Of(stored);
+        Assert.DoesNotMatch(@"hunter2|\.test|db8", shown);
+    }
+
+    [Fact]
+    public async Task EmailChannel_NeedsCapableManagers_AndFailsOnAnEarlierOne()
+    {
+        var capability = NodeCapabilities.EmailNotifications.Name;
+        List<string> earlier = [.. NodeCapabilities.All.Select(c => c.Name).Where(name => name != capability)];
+        await DoAsync("notify", "add", "hook", Url);
+        Assert.Null(PromotionRules.AdmissionError(World.Store.Current, earlier));
+
+        await DoAsync($"notify add ops smtps://mail.test {Addresses}".Split(' '));
+        Assert.Contains("notifications by email", PromotionRules.AdmissionError(World.Store.Current, earlier));
+        Assert.Equal(0, new Uri(World.Store.Current.Find<NotificationChannel>("ops")!.Url).Port);
+
+        var manager = new Node
+        {
+            Id = "old",
+            Role = NodeRole.Manager,
+            Spec = new NodeSpec { Annotations = new(), DesiredRole = NodeRole.Manager },
+            Description = new NodeDescription { Hostname = "old", Capabilities = { earlier } },
+        };
+        await World.CreateAsync(manager);
+        await FailsAsync("upgrade swarmd on old", $"notify add more smtps://mail.test {Addresses}".Split(' '));
+        var request = new AddChannelRequest
+        {
+            Name = "more",
+            Format = ChannelFormat.Email,
+            Url = "smtps://mail.test",
+            Email = new EmailSettings { From = "a@shop.test", To = "b@shop.test" },
+        };
+        var writes = new ChannelWrites(World.Store, new RandomIdSource(new Random(2)));
+        var refusal = await Assert.ThrowsAsync<UseCaseException>(
+            () => writes.AddAsync(request, TestContext.Current.CancellationToken));
+        Assert.Contains("upgrade swarmd on old", refusal.Message);
+    }
+
+    [Theory]
+    [InlineData("url: must not contain a login", $"smtps://ana:hunter2@mail.test {Addresses}")]
+    [InlineData("url: for email, must be", $"smtps://mail.test/hunter2 {Addresses}")]
+    [InlineData("url: for email, must be", $"smtp://mail.test?tls=hunter2 {Addresses}")]
+    [InlineData("url: for email, must be", $"smtp://mail.test:0 {Addresses}")]
+    [InlineData("url: for email, must be", $"smtp:// {Addresses}")]
+    [InlineData("url: for email, must be", $"https://mail.test {Addresses} --format email")]
+    [InlineData("url: must be an http or https URL", "smtps://mail.test --format webhook")]
+    [InlineData("password: is never sent without TLS", $"smtp+insecure://mail.test {Addresses} {Login}")]
+    [InlineData("user and password: give both", $"smtps://mail.test {Addresses} --user ana")]
+    [InlineData("user and password: give both", $"smtps://mail.test {Addresses} --password-file -")]
+    [InlineData("user: must be one line", $"smtps://mail.test {Addresses} --user a\nb --password-file -")]
+    [InlineData("--password-file: must be a file", $"smtps://mail.test {Addresses} --user a --password-file hunter2")]
+    [InlineData("--password-file: is empty", $"smtps://mail.test {Addresses} --user a --password-file /dev/null")]
+    [InlineData("cannot give both the URL and the password", $"- --format email {Addresses} {Login}")]
+    [InlineData("--from: is required", "smtps://mail.test --to a@shop.test")]
+    [InlineData("--to: is required", "smtps://mail.test --from a@shop.test")]
+    [InlineData("to: must be one email address", "smtps://mail.test --from a@shop.test --to a@shop.test,b@shop.test")]
+    [InlineData("to: must be one email address", "smtps://mail.test --from a@shop.test --to a@shop.test\n")]
+    [InlineData("from: must be one email address", "smtps://mail.test --from Ana<a@shop.test> --to a@shop.test")]
+    [InlineData("--to: only for email", $"{Url} --to a@shop.test")]
+    public async Task BadEmailInput_IsRefusedWithItsRule_AndWithoutThePassword(string error, string arguments)
+    {
+        await FailsAsync(error, $"notify add ops {arguments}".Split(' '));
+
+        Assert.DoesNotContain("hunter2", LastError, StringComparison.Ordinal);
+        Assert.Equal(0, World.Store.Current.Count<NotificationChannel>());
     }
 
     private sealed class Receiver : IChannelClient
