@@ -332,6 +332,21 @@ public sealed partial class RestoreTests
     });
 
     [Fact]
+    public void Undo_ThatWouldLeaveANewVolumeBehind_IsRefused() => Run(async shop =>
+    {
+        await shop.LoseAsync("w02");
+        await shop.RestoreAsync(new StartRestoreRequest { LostNodeId = "w02" });
+        var app = shop.View.FindByName<Service>("app")!.Clone();
+        app.Spec.Task.Container.Mounts.Add(new Mount { Type = Mount.Types.Type.Volume, Source = "new", Target = "/n" });
+        var services = new Services(shop.Get<ISwarmStore>(), shop.World.Ids, shop.Get<TimeProvider>());
+        await services.UpdateAsync(app.Id, app.Meta.Version, app.Spec, default, default);
+        await shop.UntilAsync("it has the volume", () => shop.View.LocalVolumes.ClaimsOf("new").Count > 0);
+        await shop.ReturnAsync("w02");
+
+        await RefusedAsync("app would have to follow, but its new stays", () => shop.UndoAsync());
+    });
+
+    [Fact]
     public void LostNode_RestoresAProject_BesideOneThatFails_AndOneThatIsRefused() => Run(async shop =>
     {
         await shop.AddProjectAsync("blog");
