@@ -133,6 +133,38 @@ public sealed class RetirementTests
     }
 
     [Fact]
+    public async Task LateCleanUpOfACancelledMove_DoesNotStopTheResumedRetirement()
+    {
+        await Swarm.DeployAsync(ClaimWorld.Spec("db", "data"));
+        await RetireAsync();
+        await _world.AdvanceAsync();
+        await Swarm.Operations.CancelAsync(new() { Volume = "data" }, Stop);
+        await _world.AdvanceAsync();
+        var cancelled = Assert.Single(Swarm.View.All<VolumeOperation>());
+        await RetireAsync();
+
+        Swarm.Commit(new StoreTransaction().Update(cancelled.Clone()));
+        await _world.AdvanceAsync();
+
+        Assert.False(_world.A.Retirement.HasFailed);
+        Assert.Single(Swarm.View.LocalVolumes.ActiveOperations);
+    }
+
+    [Fact]
+    public async Task MoveThatIsCancelledAfterARepeatedRequest_StillStopsIt()
+    {
+        await Swarm.DeployAsync(ClaimWorld.Spec("db", "data"));
+        await RetireAsync();
+        await _world.AdvanceAsync();
+        await RetireAsync();
+
+        await Swarm.Operations.CancelAsync(new() { Volume = "data" }, Stop);
+        await _world.AdvanceAsync();
+
+        Assert.True(_world.A.Retirement.HasFailed);
+    }
+
+    [Fact]
     public async Task Cancellation_RestoresTheSpec_WhichNoUpdateMay()
     {
         _world.Promote("a", "b", "c");

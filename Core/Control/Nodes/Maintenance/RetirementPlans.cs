@@ -19,6 +19,8 @@ internal static class RetirementPlans
             FormerRole = next.Spec.DesiredRole,
         };
         retirement.RequestedVersion = view.Version;
+        retirement.EarlierMoveIds.Clear();
+        retirement.EarlierMoveIds.AddRange(RetirementSteps.DecidedMovesOf(view, next).Select(move => move.Id));
         retirement.IgnoresDns |= request.IgnoresDns || request.Force;
         retirement.HasFailed = false;
         retirement.CanLeave = false;

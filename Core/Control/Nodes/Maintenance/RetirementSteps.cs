@@ -117,6 +117,11 @@ internal static class RetirementSteps
         }
     }
 
+    /// <summary>The moves from a node that have ended, or are being rolled back.</summary>
+    public static IEnumerable<VolumeOperation> DecidedMovesOf(StoreView view, Node node) => view.All<VolumeOperation>()
+        .Where(move => move.Type == VolumeOperation.Types.Type.Move && move.SourceNodeId == node.Id)
+        .Where(move => move.Phase == VolumeOperation.Types.Phase.Done || move.Error.Length > 0);
+
     private static RetirementStep Wait(string note) => new(RetirementAction.Wait, note);
 
     private static string? SpoolOn(StoreView view, Node node)
@@ -132,9 +137,10 @@ internal static class RetirementSteps
 
     private static string? FailureOf(StoreView view, Node node)
     {
-        var ended = view.All<VolumeOperation>()
-            .Where(move => move is { Type: VolumeOperation.Types.Type.Move, Phase: VolumeOperation.Types.Phase.Done })
-            .Where(move => move.SourceNodeId == node.Id && move.Meta.Version.Index > node.Retirement.RequestedVersion)
+        var ended = DecidedMovesOf(view, node)
+            .Where(move => move.Phase == VolumeOperation.Types.Phase.Done)
+            .Where(move => move.Meta.Version.Index > node.Retirement.RequestedVersion)
+            .Where(move => !node.Retirement.EarlierMoveIds.Contains(move.Id))
             .OrderBy(move => move.Meta.Version.Index)
             .ToList();
         var failed = ended.FindAll(move => move.Error.Length > 0);
