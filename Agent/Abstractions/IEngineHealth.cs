@@ -6,6 +6,9 @@ public interface IEngineHealth
     /// <summary>Why the engine counts as unresponsive; null while it does not.</summary>
     string? Fault { get; }
 
+    /// <summary>Whether the cause of that fault is that an administrator has stopped the engine.</summary>
+    bool IsStopped => false;
+
     /// <summary>The engine's directories on this machine, as far as they are known.</summary>
     Task<IReadOnlyList<WatchedDirectory>> FindDirectoriesAsync(CancellationToken cancellationToken);
 

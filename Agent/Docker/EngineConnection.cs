@@ -20,13 +20,18 @@ internal sealed class EngineConnection : IEngineState, IDisposable
     private volatile Version _api = ApiVersions.NewestApi;
 
     public EngineConnection(Uri endpoint, TimeProvider time, ILogger logger)
+        : this(endpoint, ActivationGate.For(endpoint, time), time, logger)
+    {
+    }
+
+    public EngineConnection(Uri endpoint, ActivationGate? gate, TimeProvider time, ILogger logger)
     {
         _endpoint = endpoint;
         _time = time;
-        _probes = Builder().Build();
+        _probes = Builder().WithAuthProvider(new HandlerHook(gate, outer: null)).Build();
         Monitor = new EngineMonitor(ProbeAsync, time, logger);
         var handler = new EngineHandler(this, time);
-        Client = Builder().WithAuthProvider(new HandlerHook(handler)).Build();
+        Client = Builder().WithAuthProvider(new HandlerHook(gate, handler)).Build();
         BuildCache = new BuildCacheUsage(handler, time);
     }
 
@@ -92,14 +97,15 @@ internal sealed class EngineConnection : IEngineState, IDisposable
         new DockerClientBuilder().WithEndpoint(_endpoint).WithTimeout(Timeout.InfiniteTimeSpan);
 
     // Authentication is the library's only hook for a message handler.
-    private sealed class HandlerHook(DelegatingHandler outer) : IAuthProvider
+    private sealed class HandlerHook(ActivationGate? gate, DelegatingHandler? outer) : IAuthProvider
     {
         public bool TlsEnabled => false;
 
         public HttpMessageHandler ConfigureHandler(HttpMessageHandler handler)
         {
-            outer.InnerHandler = handler;
-            return outer;
+            var gated = new ActivationHandler(gate, handler);
+            outer?.InnerHandler = gated;
+            return outer ?? gated;
         }
     }
 }

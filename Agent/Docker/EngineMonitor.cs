@@ -24,12 +24,16 @@ internal sealed partial class EngineMonitor(
     private readonly ILogger _logger = logger;
     private volatile CancellationTokenSource _outage = new();
     private volatile string? _fault;
+    private volatile bool _isStopped;
     private TimeSpan _lastNegotiation;
 
     /// <summary>Why the engine counts as unresponsive; null while it does not.</summary>
     public string? Fault => _fault;
 
-    /// <summary>Cancelled while it does.</summary>
+    /// <summary>Whether the last probe has found that an administrator has stopped the engine.</summary>
+    public bool IsStopped => _isStopped;
+
+    /// <summary>Cancelled while the engine counts as unresponsive.</summary>
     public CancellationToken Outage => _outage.Token;
 
     public void NoteUnresponsive(string reason)
@@ -59,11 +63,18 @@ internal sealed partial class EngineMonitor(
 
                 failures = 0;
                 NoteResponsive();
+                _isStopped = false;
             }
             catch (TaskException e)
             {
                 firstFailure = failures == 0 ? begin : firstFailure;
                 failures++;
+                var wasStopped = _isStopped;
+                _isStopped = e.InnerException is EngineStoppedException;
+                if (_fault is not null && wasStopped != _isStopped)
+                {
+                    _fault = e.Message;
+                }
 
                 // One failure can be a pause of this process.
                 if (_fault is null && failures > 1 && time.GetElapsedTime(firstFailure) >= Tolerance)

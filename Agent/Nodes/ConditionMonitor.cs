@@ -55,11 +55,13 @@ public sealed partial class ConditionMonitor
 
         var isExhausted = Volatile.Read(ref _samplesWithoutContainers) >= SamplesUntilLost;
         var state = isExhausted ? "is unresponsive, and its containers have stopped" : "is unresponsive";
+        var isStopped = _engine.IsStopped;
         return new NodeCondition
         {
             Type = Type.EngineUnresponsive,
             IsExhausted = isExhausted,
-            Message = $"the engine {state}: {fault}",
+            IsStopped = isStopped,
+            Message = isStopped ? "Docker is stopped, and swarmd does not start it" : $"the engine {state}: {fault}",
         };
     }
 

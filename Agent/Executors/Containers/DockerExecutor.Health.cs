@@ -18,6 +18,9 @@ public sealed partial class DockerExecutor : IEngineHealth
     public string? Fault => Connection.Monitor.Fault;
 
     /// <inheritdoc />
+    public bool IsStopped => Connection.Monitor.IsStopped;
+
+    /// <inheritdoc />
     public async Task<IReadOnlyList<WatchedDirectory>> FindDirectoriesAsync(CancellationToken cancellationToken)
     {
         if (!_isLocal || _engine.RootDirectory is not { Length: > 0 } root)

@@ -85,7 +85,7 @@ public static class NodeProblems
         {
             var hasTasks = view.Tasks.OfNode(node.Id).Any(task => task.IsWanted() && !task.HasEnded());
             var impact = hasTasks ? Severity.Critical : Severity.Warning;
-            var restart = MachineRemedies.RestartEngine(subject.Name);
+            var restart = MachineRemedies.ReviveEngine(node, subject.Name);
             return new Symptom(ProblemKinds.EngineUnresponsive, impact, subject, condition.Message, restart)
             {
                 Since = since,

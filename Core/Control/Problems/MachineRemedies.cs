@@ -17,6 +17,12 @@ internal static class MachineRemedies
     public static Remedy RestartEngine(string node) =>
         Remedy.Manual($"check the engine's log on {node}, and restart the engine");
 
+    /// <summary>For a node whose engine does not respond.</summary>
+    public static Remedy ReviveEngine(Node? node, string name) =>
+        node is not null && NodeConditions.OfEngine(node) is { IsStopped: true }
+            ? Remedy.Manual($"when the work on {name} is done, run there: systemctl start docker")
+            : RestartEngine(name);
+
     public static Remedy Renew(string node) => Remedy.Manual($"fix the renewal error in the swarmd log on {node}");
 
     public static Remedy Unlock(string nodes) => Remedy.Manual($"run \"swarmctl cluster unlock\" on {nodes}");

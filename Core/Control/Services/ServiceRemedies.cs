@@ -60,7 +60,8 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
             SlotObstacle.VolumeLock => new([], Remedy.Manual("wait until that operation has ended")),
             SlotObstacle.Unconfirmed => new([], Remedy.Manual($"wait until {view.NodeName(slot.Task.NodeId)} is up")),
             _ when lost is not null => OfLostNode(lost),
-            SlotObstacle.EngineUnresponsive => new([], MachineRemedies.RestartEngine(view.NodeName(slot.Task.NodeId))),
+            SlotObstacle.EngineUnresponsive => new(
+                [], MachineRemedies.ReviveEngine(view.Find<Node>(slot.Task.NodeId), view.NodeName(slot.Task.NodeId))),
             _ => new([], Remedy.Manual($"remove the obstacle that {Explain} names")),
         };
     }
@@ -158,7 +159,7 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
 
     private ServiceHelp OfLostNode(Node node, params Remedy[] others) => NodeConditions.OfEngine(node) is null
         ? new([ProblemIds.OfDownNode(node.Id)], [MachineRemedies.Start(view, node), .. others])
-        : new([ProblemIds.OfEngine(node.Id)], [MachineRemedies.RestartEngine(node.DisplayName()), .. others]);
+        : new([ProblemIds.OfEngine(node.Id)], [MachineRemedies.ReviveEngine(node, node.DisplayName()), .. others]);
 
     private string[] ProblemsOf(string name) => view.FindByName<Service>(name) is { } other
         ? [ProblemIds.OfService(other.Id), $"{ProblemKinds.JobFailed}/{other.Id}"]

@@ -18,8 +18,10 @@ internal static class SlotCauses
         var failure = slot.LastFailure();
         var hadEnded = slot.Obstacle == SlotObstacle.NotRestarted && task.HasEndedItself();
         var isOnDownNode = task.NodeId.Length > 0 && TaskFacts.IsDown(view.Find<Node>(task.NodeId));
+        var engine = view.Find<Node>(task.NodeId) is { } host ? NodeConditions.OfEngine(host) : null;
         return slot.Obstacle switch
         {
+            SlotObstacle.EngineUnresponsive when engine is { IsStopped: true } => $"Docker is stopped on {node}",
             SlotObstacle.EngineUnresponsive =>
                 $"the engine on {node} is not responding, so the state of its task is unknown",
             _ when isOnDownNode && !hadEnded && slot.IsFinal && view.Find<Node>(task.NodeId) is null =>

@@ -19,7 +19,7 @@ internal static class ConditionChanges
         foreach (var condition in Clean(reported))
         {
             var known = stored.FirstOrDefault(c => c.Type == condition.Type && c.Subject == condition.Subject);
-            if (known?.IsExhausted == condition.IsExhausted && known.IsBuildCache == condition.IsBuildCache)
+            if (known is not null && HasSameFlags(known, condition))
             {
                 next.Add(known);
             }
@@ -56,6 +56,11 @@ internal static class ConditionChanges
         return Next(stored, kept, now) ?? stored;
     }
 
+    private static bool HasSameFlags(NodeCondition known, NodeCondition reported) =>
+        known.IsExhausted == reported.IsExhausted
+        && known.IsBuildCache == reported.IsBuildCache
+        && known.IsStopped == reported.IsStopped;
+
     // Copies hold no field that this release does not know, and so are bounded.
     private static IEnumerable<NodeCondition> Clean(IEnumerable<NodeCondition> reported) => reported
         .Take(MaxConditions)
@@ -66,6 +71,7 @@ internal static class ConditionChanges
             Message = Printable(condition.Message, MaxMessageLength),
             IsExhausted = condition.IsExhausted,
             IsBuildCache = condition.IsBuildCache,
+            IsStopped = condition.IsStopped,
         })
         .DistinctBy(condition => (condition.Type, condition.Subject))
         .OrderBy(condition => condition.Type)

@@ -14,6 +14,7 @@ public sealed class EngineConditionTests : IDisposable
     private readonly VirtualThread _thread = new();
     private readonly List<bool> _negotiations = [];
     private bool _isAway;
+    private bool _isStopped;
     private TimeSpan _negotiationTime;
 
     public void Dispose() => _thread.Dispose();
@@ -43,6 +44,21 @@ public sealed class EngineConditionTests : IDisposable
         _thread.Advance(Second);
         Assert.Null(monitor.Fault);
         Assert.False(monitor.Outage.IsCancellationRequested);
+    }
+
+    [Fact]
+    public void Stop_IsNamed_WhileItLasts_AndAShortOneIsNoCondition()
+    {
+        var monitor = StartMonitor();
+        _isAway = true;
+        _isStopped = true;
+        _thread.Advance(Second * 14.5);
+        Assert.Null(monitor.Fault);
+        _thread.Advance(Second * 7);
+        Assert.True(monitor is { Fault: not null, IsStopped: true });
+        _isStopped = false;
+        _thread.Advance(Second);
+        Assert.True(monitor is { Fault: not null, IsStopped: false });
     }
 
     [Theory]
@@ -117,7 +133,7 @@ public sealed class EngineConditionTests : IDisposable
         _negotiations.Add(negotiates);
         if (_isAway)
         {
-            throw new TaskException("refused");
+            throw new TaskException("refused", inner: _isStopped ? new EngineStoppedException() : null);
         }
 
         var latency = negotiates ? _negotiationTime : TimeSpan.Zero;

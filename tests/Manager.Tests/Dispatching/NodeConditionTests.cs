@@ -30,6 +30,16 @@ public sealed class NodeConditionTests : IDisposable
     }
 
     [Fact]
+    public void UnresponsiveEngine_IsWrittenAgain_WhenItIsStopped()
+    {
+        var session = _world.Register().Messages[0].SessionId;
+        Beat(session, new NodeCondition { Type = Type.EngineUnresponsive, Message = "hangs" });
+        Beat(session, new NodeCondition { Type = Type.EngineUnresponsive, Message = "stopped", IsStopped = true });
+
+        Assert.True(Assert.Single(_world.Node.Conditions) is { IsStopped: true, Message: "stopped" });
+    }
+
+    [Fact]
     public void ReportOfAnotherSession_IsIgnored()
     {
         _world.Register();

@@ -372,6 +372,22 @@ public sealed class ServiceProblemTests
     }
 
     [Fact]
+    public async Task StoppedEngine_IsCalledStopped_AndIsToBeStarted()
+    {
+        await _world.CreateAsync(ProblemWorld.Plain("good"), 10);
+        var condition = new NodeCondition
+        {
+            Type = NodeCondition.Types.Type.EngineUnresponsive,
+            IsStopped = true,
+            Since = (Swarm.Time.GetUtcNow() - TimeSpan.FromHours(1)).ToTimestamp(),
+        };
+        await _world.ChangeNodeAsync(node => node.Status.Conditions.Add(condition));
+
+        Assert.Contains("systemctl start docker", $"{_world.List.List()[0]}", StringComparison.Ordinal);
+        Assert.Contains("Docker is stopped on", _world.List.List()[1].Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task UnresponsiveEngine_IsCritical_AndItsServicesAreNotCalledReady()
     {
         await _world.CreateAsync(ProblemWorld.Plain("good"), 10);
