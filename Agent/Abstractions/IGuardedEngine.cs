@@ -8,6 +8,9 @@ public interface IGuardedEngine
     /// <summary>Held, by a volume's name, from reading its identity until the managers' answer is stored.</summary>
     KeyedGate IdentityGate { get; }
 
+    /// <summary>Shared by the guard and the node's reports of its volumes; null if the guard keeps its own.</summary>
+    StoredGenerations? Generations => null;
+
     /// <summary>Null if the engine cannot tell what its containers run.</summary>
     IContainerPrograms? Programs => null;
 

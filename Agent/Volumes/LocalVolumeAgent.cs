@@ -59,6 +59,7 @@ public sealed partial class LocalVolumeAgent : IDisposable
             try
             {
                 var all = await _engine.ListAsync(cancellationToken);
+                await ForgetMovedRootAsync(all, cancellationToken);
                 if (await ProtectAsidesAsync(all, cancellationToken))
                 {
                     all = await _engine.ListAsync(cancellationToken);
@@ -74,6 +75,11 @@ public sealed partial class LocalVolumeAgent : IDisposable
                     var client = new LocalVolumeControl.LocalVolumeControlClient(manager);
                     var response = await client.ReportLocalVolumesAsync(
                         inventory, cancellationToken: cancellationToken);
+                    foreach (var (volume, identity) in inventory.Identities)
+                    {
+                        Identities?.Generations?.NoteReported(volume, identity);
+                    }
+
                     var hasNewPaths = response.WatchedPaths.Except(asked.WatchedPaths).Any();
                     asked = response;
                     if (await StoreIdentitiesAsync(response.Updates, cancellationToken) || hasNewPaths)
@@ -119,6 +125,16 @@ public sealed partial class LocalVolumeAgent : IDisposable
     private static bool IsReported(string name) =>
         !StagingArea.IsStaging(name) && !name.StartsWith(SpoolPrefix, StringComparison.Ordinal);
 
+    // The engine may have restarted with another data root, and the former one still has the identities of that time.
+    private async Task ForgetMovedRootAsync(VolumeInventory all, CancellationToken cancellationToken)
+    {
+        var sample = all.Local.Count == 0 ? null : await _engine.FindAsync(all.Local[0], cancellationToken);
+        if (sample is not null && !sample.Mountpoint.StartsWith($"{_root}/", StringComparison.Ordinal))
+        {
+            _root = null;
+        }
+    }
+
     // True if the list is out of date now.
     private async Task<bool> ProtectAsidesAsync(VolumeInventory all, CancellationToken cancellationToken)
     {
@@ -158,10 +174,8 @@ public sealed partial class LocalVolumeAgent : IDisposable
         {
             foreach (var name in inventory.Local)
             {
-                if (IdentityFiles.Read(Path.Combine(_root, name)) is { } identity)
-                {
-                    inventory.Identities.Add(name, identity);
-                }
+                // A generation that is being stored is not durable yet, and a power cut would make the copy look older.
+                await Identities.IdentityGate.RunAsync(name, () => AddAsync(name, _root), cancellationToken);
             }
 
             inventory.HasIdentities = Directory.Exists(_root);
@@ -169,6 +183,16 @@ public sealed partial class LocalVolumeAgent : IDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             inventory.Identities.Clear();
+        }
+
+        Task AddAsync(string name, string root)
+        {
+            if (IdentityFiles.Read(Path.Combine(root, name)) is { } identity)
+            {
+                inventory.Identities.Add(name, identity);
+            }
+
+            return Task.CompletedTask;
         }
     }
 

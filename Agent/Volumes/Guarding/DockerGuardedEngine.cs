@@ -24,6 +24,8 @@ internal sealed class DockerGuardedEngine(IEngine engine, bool isLocal) : IGuard
 
     public KeyedGate IdentityGate { get; } = new();
 
+    public StoredGenerations Generations { get; } = new();
+
     public IContainerPrograms Programs { get; } = new DockerContainerPrograms(engine.Client, isLocal);
 
     public async Task<IReadOnlyList<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken)

@@ -18,6 +18,7 @@ internal sealed class StartGuard(
 
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
     private readonly long _startedTimestamp = time.GetTimestamp();
+    private readonly CopyAdmission _copies = new(engine, session);
 
     private readonly DatabaseGuard? _databases =
         engine.Programs is { } programs ? new DatabaseGuard(engine, programs, session, localState) : null;
@@ -32,7 +33,7 @@ internal sealed class StartGuard(
     /// <summary>One check of the copies of a task's volumes, before it has a container.</summary>
     /// <exception cref="TaskException">The engine or the manager does not answer.</exception>
     public Task<GuardDecision> CheckCopiesAsync(SwarmTask task, CancellationToken cancellationToken) =>
-        AdmitAsync(task, starts: false, cancellationToken);
+        _copies.AdmitAsync(task, starts: false, cancellationToken);
 
     /// <summary>One check of a container that is created or has exited.</summary>
     /// <param name="task">The task, its templates expanded.</param>
@@ -73,13 +74,15 @@ internal sealed class StartGuard(
             writers = database.Waits ? database : writers;
         }
 
-        if (writers.Waits || isRestart)
+        if (writers.Waits)
         {
             return writers;
         }
 
+        var copies = isRestart ? await _copies.AdmitRestartAsync(task, cancellationToken) : null;
+
         // A one-off task makes no claim, so it leaves the identities alone.
-        var copies = await AdmitAsync(task, starts: task.Spec?.OneOff is null, cancellationToken);
+        copies ??= await _copies.AdmitAsync(task, starts: task.Spec?.OneOff is null, cancellationToken);
         return copies.WaitReason.Length > 0 ? copies : new GuardDecision("", [.. writers.Warnings, .. copies.Warnings]);
     }
 
@@ -119,71 +122,4 @@ internal sealed class StartGuard(
     private static bool IsLeftover(OtherWriter other) =>
         other.Verdict?.Kind == ContainerVerdict.Types.Kind.Unwanted
             && other.Local is LocalTaskState.Unknown or LocalTaskState.Ended;
-
-    private async Task<GuardDecision> AdmitAsync(SwarmTask task, bool starts, CancellationToken cancellationToken)
-    {
-        var volumes = LocalVolumesOf(task);
-        GuardDecision? decision = null;
-        await WithGatesAsync(0);
-        return decision!;
-
-        async Task WithGatesAsync(int taken)
-        {
-            if (taken < volumes.Count)
-            {
-                await engine.IdentityGate.RunAsync(volumes[taken], () => WithGatesAsync(taken + 1), cancellationToken);
-            }
-            else
-            {
-                decision = await ExchangeIdentitiesAsync(task, volumes, starts, cancellationToken);
-            }
-        }
-    }
-
-    // The node stores a generation before the managers do, so that a crash cannot make its copy look older.
-    private async Task<GuardDecision> ExchangeIdentitiesAsync(
-        SwarmTask task, List<string> volumes, bool starts, CancellationToken cancellationToken)
-    {
-        var response = await AskAsync(task, volumes, wantsUpdates: starts, cancellationToken);
-        var warnings = response.Warnings.ToList();
-        if (response.Updates.Count == 0)
-        {
-            return new GuardDecision(response.WaitReason, warnings);
-        }
-
-        foreach (var update in response.Updates.Where(update => volumes.Contains(update.Volume)))
-        {
-            try
-            {
-                await engine.StoreIdentityAsync(update, cancellationToken);
-            }
-            catch (TaskException e) when (!e.IsTemporary)
-            {
-                // The task may be the one that frees a full disk.
-                warnings.Add(e.Message);
-            }
-        }
-
-        response = await AskAsync(task, volumes, wantsUpdates: false, cancellationToken);
-        return new GuardDecision(response.WaitReason, warnings);
-    }
-
-    private async Task<AdmitTaskResponse> AskAsync(
-        SwarmTask task, List<string> volumes, bool wantsUpdates, CancellationToken cancellationToken)
-    {
-        var request = new AdmitTaskRequest { TaskId = task.Id, WantsUpdates = wantsUpdates };
-        foreach (var volume in volumes)
-        {
-            request.Copies.Add(await engine.ObserveAsync(volume, cancellationToken));
-        }
-
-        request.Sources.Add(await engine.ObserveSourcesAsync(task, cancellationToken));
-        var response = await session.AdmitAsync(request, cancellationToken);
-        foreach (var name in response.SourcesToCreate.Where(request.Sources.ContainsKey))
-        {
-            engine.CreateSource(request.Sources[name].Path);
-        }
-
-        return response;
-    }
 }
