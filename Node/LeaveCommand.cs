@@ -23,7 +23,8 @@ internal static class LeaveCommand
                 await output.WriteLineAsync(ended is null
                     ? "Node left the cluster, which had removed it. It can now join as a new node."
                     : $"Node left the cluster; {ended} of its tasks were stopped. "
-                        + "It is listed as DOWN until you run swarmctl node remove on a manager.");
+                        + "If this machine was a clone, the node is still the original's: do not remove it. "
+                        + "Otherwise it is listed as DOWN until you run swarmctl node remove on a manager.");
                 if (StateDirectory.ImageDirectoryOf(directory) is var images && Directory.Exists(images))
                 {
                     await output.WriteLineAsync($"Image layers were kept for a restore; delete {images} if you do not need them.");

@@ -56,7 +56,7 @@ internal static class RestoreReport
         }
     }
 
-    public static void WriteResult(TextWriter output, List<VolumeRestore> rows)
+    public static void WriteResult(TextWriter output, List<VolumeRestore> rows, bool removesSource = false)
     {
         foreach (var row in rows)
         {
@@ -86,7 +86,8 @@ internal static class RestoreReport
                 + $"or delete it with \"swarmctl backup discard {id}\".");
         }
 
-        foreach (var node in rows.Select(row => row.Progress.SourceNodeName).Where(name => name.Length > 0).Distinct())
+        var sources = removesSource ? [] : rows.Select(row => row.Progress.SourceNodeName);
+        foreach (var node in sources.Where(name => name.Length > 0).Distinct())
         {
             output.WriteLine(
                 $"The old data stays on {node}. If that is READY, \"swarmctl backup undo {id}\" returns to it.");

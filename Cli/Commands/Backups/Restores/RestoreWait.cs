@@ -17,6 +17,9 @@ internal sealed class RestoreWait(GlobalOptions globals, ParseResult result)
     public const string NoWayBack =
         "Warning: a manager or the node runs an earlier release, so this restore sets nothing aside";
 
+    /// <summary>The command goes on to remove the node with the old data, so no undo to it is offered.</summary>
+    public bool RemovesSource { get; init; }
+
     /// <summary>Waits, and prints the result.</summary>
     /// <exception cref="CommandException">
     /// It has failed, a service has not started, or the wait was interrupted.
@@ -71,7 +74,7 @@ internal sealed class RestoreWait(GlobalOptions globals, ParseResult result)
         row.Progress is { Step: Step.Reverting, RevertError.Length: > 0, SourceNodeName.Length: 0 };
 
     private void Report(List<VolumeRestore> rows) =>
-        RestoreReport.WriteResult(globals.IsJson(result) ? globals.Error : globals.Output, rows);
+        RestoreReport.WriteResult(globals.IsJson(result) ? globals.Error : globals.Output, rows, RemovesSource);
 
     private void RequireSuccess(List<VolumeRestore> rows)
     {
