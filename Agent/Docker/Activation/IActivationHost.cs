@@ -9,6 +9,6 @@ internal interface IActivationHost
     /// <summary>The inodes of the sockets that listen at a path.</summary>
     IReadOnlyList<long> ListenersAt(string path);
 
-    /// <summary>A cheap test of whether a process still holds one of these sockets; null if it is not seen to.</summary>
+    /// <summary>A cheap test of whether a process still holds one of these sockets; null if it holds none.</summary>
     Func<bool>? WatchListener(int processId, IReadOnlyList<long> inodes);
 }

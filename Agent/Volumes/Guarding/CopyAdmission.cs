@@ -26,7 +26,8 @@ internal sealed class CopyAdmission(IGuardedEngine engine, GuardSession session)
         return await WithGatesAsync(written, () => RaiseAsync(written, cancellationToken), cancellationToken);
     }
 
-    private async Task<T> WithGatesAsync<T>(List<string> volumes, Func<Task<T>> work, CancellationToken cancellationToken)
+    private async Task<T> WithGatesAsync<T>(
+        List<string> volumes, Func<Task<T>> work, CancellationToken cancellationToken)
     {
         T result = default!;
         await TakeAsync(0);
@@ -83,7 +84,8 @@ internal sealed class CopyAdmission(IGuardedEngine engine, GuardSession session)
     }
 
     // Returns warnings.
-    private async Task<List<string>> StoreAsync(IEnumerable<IdentityUpdate> updates, CancellationToken cancellationToken)
+    private async Task<List<string>> StoreAsync(
+        IEnumerable<IdentityUpdate> updates, CancellationToken cancellationToken)
     {
         var warnings = new List<string>();
         foreach (var update in updates)

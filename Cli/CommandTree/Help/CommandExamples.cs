@@ -38,7 +38,7 @@ internal static class CommandExamples
         ["backup undo"] = ["backup undo shop"],
         ["cluster create"] = ["cluster create prod admin@m1 admin@m2 admin@m3 --package packages"],
         ["cluster upgrade"] = ["cluster upgrade --package packages --dry-run"],
-        ["cluster reboot"] = ["cluster reboot --dry-run", "cluster reboot --if-required"],
+        ["cluster reboot"] = ["cluster reboot --dry-run", "cluster reboot --update"],
         ["node retire"] = ["node retire h1 --dry-run"],
         ["node replace"] = ["node replace h1 admin@h3"],
         ["node add"] = ["node add admin@w1"],

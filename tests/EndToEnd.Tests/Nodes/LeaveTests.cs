@@ -25,6 +25,7 @@ public sealed class LeaveTests
 
         var left = await LeaveAsync(swarm, "w1");
         Assert.Contains("2 of its tasks were stopped", left.StandardOutput, StringComparison.Ordinal);
+        Assert.Contains("If this machine was a clone", left.StandardOutput, StringComparison.Ordinal);
         Assert.Equal(0, Processes());
         Assert.Equal(["lock"], Directory.EnumerateFileSystemEntries(swarm.DirectoryOf("w1")).Select(Path.GetFileName));
         Assert.Contains("not part of a cluster", (await LeaveAsync(swarm, "w1")).StandardError, StringComparison.Ordinal);

@@ -57,7 +57,11 @@ internal static class MachineCommands
         {
             var role = result.GetValue(manager) ? NodeRole.Manager : NodeRole.Worker;
             var swarm = SwarmOf(globals, result, run);
-            var addition = new NodeAddition(run, swarm, InventoryOf(globals, result, run), role);
+            var canAsk = globals.Terminal is { HasInput: true, HasError: true };
+            var addition = new NodeAddition(run, swarm, InventoryOf(globals, result, run), role)
+            {
+                Ask = canAsk ? question => AskAsync(globals, question, run) : null,
+            };
             return addition.RunAsync(SshUrl.Of(result.GetValue(host)!), result.GetValue(package));
         });
     }
@@ -119,6 +123,14 @@ internal static class MachineCommands
         Description = $"{PackageHelp}; defaults to the package that the managers run",
         HelpName = "PATH",
     };
+
+    private static async Task<bool> AskAsync(GlobalOptions globals, string question, MachineRun run)
+    {
+        await run.Output.FlushAsync(run.Stopping);
+        await globals.Error.WriteAsync($"{question} [y/N] ");
+        using var input = new StreamReader(globals.OpenInput());
+        return (await input.ReadLineAsync(run.Stopping))?.Trim().ToUpperInvariant() is "Y" or "YES";
+    }
 
     private static AddressPools? ReadPools(AddressPoolFlags flags, ParseResult result)
     {

@@ -67,6 +67,9 @@ internal sealed class MachineFacts(Fields fields, DateTimeOffset now)
 
     public bool NeedsReboot => fields["reboot-required"] == "yes";
 
+    /// <summary>The release of an installed kernel that is newer than the running one; empty for none.</summary>
+    public string NewerKernel => fields["newer-kernel"];
+
     public bool IsShuttingDown => fields["system-state"] == "stopping";
 
     public bool StartsAtBoot => fields["enabled"] == "enabled";

@@ -17,6 +17,10 @@ internal static class MaintenanceCommands
         {
             Description = "reboot only the machines that have /run/reboot-required, after --run",
         };
+        var update = new Option<bool>("--update")
+        {
+            Description = "install system updates with apt, and reboot only the machines that need it",
+        };
         var script = new Option<string?>("--run")
         {
             Description = "shell command to run as root on each machine before its reboot",
@@ -31,7 +35,7 @@ internal static class MaintenanceCommands
         var ignored = IgnoredProblemsOption();
         var command = new Command("reboot", "Reboot machines over ssh, one at a time, and wait until their tasks serve")
         {
-            nodes, ifRequired, script, hosts, key, ignored,
+            nodes, update, ifRequired, script, hosts, key, ignored,
         };
         return WithAction(command, globals, async (result, run) =>
         {
@@ -43,7 +47,8 @@ internal static class MaintenanceCommands
             string[] names = [.. result.GetValue(nodes)!.Select(RequireName)];
             var options = new RebootOptions(names, [.. result.GetValue(hosts)!.Select(SshUrl.Of)])
             {
-                IfRequired = result.GetValue(ifRequired),
+                Updates = result.GetValue(update),
+                IfRequired = result.GetValue(ifRequired) || result.GetValue(update),
                 Command = result.GetValue(script)?.ReplaceLineEndings("\n") ?? "",
                 UnlockKey = await RestartOptions.ReadKeyAsync(result.GetValue(key), run.Stopping),
                 IgnoredKinds = result.GetValue(ignored)!,
@@ -112,7 +117,7 @@ internal static class MaintenanceCommands
                 SwarmOf(globals, result, run),
                 InventoryOf(globals, result, run),
                 question => result.GetValue(force) ? Task.CompletedTask : ConfirmAsync(globals, input, question, run),
-                first => new RestoreWait(globals, result).FinishAsync(first, run.Stopping))
+                first => new RestoreWait(globals, result) { RemovesSource = true }.FinishAsync(first, run.Stopping))
             {
                 TakesNewest = result.GetValue(newest),
             };

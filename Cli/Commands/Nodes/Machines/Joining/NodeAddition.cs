@@ -9,6 +9,9 @@ internal sealed class NodeAddition(MachineRun run, SwarmAccess swarm, Inventory 
     /// <summary>A dead node whose host name the machine may have.</summary>
     public string ReplacedNodeId { get; init; } = "";
 
+    /// <summary>Asks the user whether a clone gets a new identity; null refuses a clone.</summary>
+    public Func<string, Task<bool>>? Ask { get; init; }
+
     public async Task<int> RunAsync(string url, string? packagePath)
     {
         var machine = await JoinAsync(url, packagePath, _ => Task.CompletedTask);
@@ -33,7 +36,14 @@ internal sealed class NodeAddition(MachineRun run, SwarmAccess swarm, Inventory 
         var machines = await run.ConnectAsync([url]);
         MachineRun.Refuse(run.Unreachable.Values);
         var machine = machines[0];
-        var source = new SwarmPackage(run, inventory, await swarm.NodesAsync());
+        var nodes = await swarm.NodesAsync();
+        var isReplaced = machine.NodeId == ReplacedNodeId;
+        if (!isReplaced && await new CloneCheck(run, inventory).FindOriginalAsync(machine, nodes) is { } original)
+        {
+            await new CloneRenewal(run, Ask).RunAsync(machine, original, nodes);
+        }
+
+        var source = new SwarmPackage(run, inventory, nodes);
         var packages = machine.Facts.Architecture.Length == 0 ? [] : await source.FindAsync(machine, given);
         await CheckAsync(machine, packages, cluster.Id);
         await afterChecks(machine);

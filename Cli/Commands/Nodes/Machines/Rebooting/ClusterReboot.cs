@@ -78,7 +78,7 @@ internal sealed class ClusterReboot(MachineRun run, SwarmAccess swarm, RebootOpt
 
     private bool IsDue(Machine machine)
     {
-        var hasWork = !options.IfRequired || options.Command.Length > 0 || machine.Facts.NeedsReboot;
+        var hasWork = options.Updates || options.Command.Length > 0 || options.Reboots(machine.Facts);
         return UnfinishedOf(machine) is not null || (hasWork && !IsDone(machine));
     }
 
@@ -176,13 +176,14 @@ internal sealed class ClusterReboot(MachineRun run, SwarmAccess swarm, RebootOpt
         // While a machine is unfinished, the obstacles of the others may end with it. Their turns check again.
         var isResuming = due.Exists(machine => UnfinishedOf(machine) is not null);
         var obstacles = new List<string>();
-        var command = options.Command.Length > 0 ? "run the command, and " : "";
-        var condition = options.IfRequired && command.Length > 0 ? " if required" : "";
+        var work = (options.Updates ? "install updates, " : "")
+            + (options.Command.Length > 0 ? "run the command, " : "");
+        var turn = work.Length == 0 ? "reboot" : $"{work}and reboot{(options.IfRequired ? " if required" : "")}";
         foreach (var machine in due)
         {
             var request = new MaintenanceRequest { NodeId = machine.NodeId };
             var plan = await swarm.Maintenance.PlanRebootAsync(request, swarm.Options);
-            var action = UnfinishedOf(machine) is null ? $"{command}reboot{condition}" : "resume";
+            var action = UnfinishedOf(machine) is null ? turn : "resume";
             machine.Say($"{(run.IsDryRun ? "would" : "will")} {action}");
             _turns[machine].Announce(plan.Effects.Concat(run.IsDryRun ? plan.Waits : []));
             var node = nodes.Find(node => node.Id == machine.NodeId);
@@ -197,6 +198,7 @@ internal sealed class ClusterReboot(MachineRun run, SwarmAccess swarm, RebootOpt
     private string? ObstacleOf(Machine machine, Node? node) => machine.Facts switch
     {
         { HasSystemd: false } => "it has no running systemd",
+        { Architecture.Length: 0 } when options.Updates => "--update needs apt, which it lacks; use --run",
         { StartsAtBoot: false } => "its swarmd would not start at boot; run there: systemctl enable swarmd",
         { Upgrade: not null } => "its upgrade is unfinished; repeat swarmctl cluster upgrade",
         _ when options.Nodes.Length == 0 && UnfinishedOf(machine) is null && TaskFacts.IsDown(node) =>

@@ -70,6 +70,10 @@ internal sealed class NodeReboot(MachineRun run, SwarmAccess swarm, RebootOption
 
         await SaveAsync(record with { IsDone = true });
         machine.Say(record.BootId.Length > 0 ? "rebooted" : "needs no reboot");
+        if (options.Updates && machine.Facts.NewerKernel is { Length: > 0 } kernel)
+        {
+            machine.Say($"Warning: it has not booted its newest kernel, {kernel}; check its boot loader");
+        }
     }
 
     // A corrected command is judged against the state before the one that has failed.
@@ -86,6 +90,11 @@ internal sealed class NodeReboot(MachineRun run, SwarmAccess swarm, RebootOption
             await SaveAsync(record);
         }
 
+        if (options.Updates)
+        {
+            await SystemUpdate.RunAsync(machine);
+        }
+
         if (options.Command.Length > 0)
         {
             await machine.AskAsync("wait_for_dpkg");
@@ -93,7 +102,7 @@ internal sealed class NodeReboot(MachineRun run, SwarmAccess swarm, RebootOption
             await machine.InspectAsync();
         }
 
-        if (!options.IfRequired || machine.Facts.NeedsReboot)
+        if (options.Reboots(machine.Facts))
         {
             record = record with { BootId = machine.Facts.BootId };
             await SaveAsync(record);

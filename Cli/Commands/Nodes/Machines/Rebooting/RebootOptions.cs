@@ -12,6 +12,9 @@ internal sealed record RebootOptions(string[] Nodes, List<string> Urls)
 {
     public bool IfRequired { get; init; }
 
+    /// <summary>Installs system updates, before the command.</summary>
+    public bool Updates { get; init; }
+
     /// <summary>Empty for none.</summary>
     public string Command { get; init; } = "";
 
@@ -19,12 +22,17 @@ internal sealed record RebootOptions(string[] Nodes, List<string> Urls)
     public override bool AlsoCounts(Problem problem) =>
         problem.Kind is "volume-warning" or "volume-fault";
 
+    /// <summary>Whether a machine is rebooted, once its updates and the command are done.</summary>
+    public bool Reboots(MachineFacts facts) =>
+        !IfRequired || facts.NeedsReboot || (Updates && facts.NewerKernel.Length > 0);
+
     /// <summary>The same for a repetition.</summary>
     public string Fingerprint
     {
         get
         {
-            var text = string.Join('\0', [$"{IfRequired}", Command, .. Nodes.Order(StringComparer.Ordinal)]);
+            var mode = Updates ? "update" : $"{IfRequired}";
+            var text = string.Join('\0', [mode, Command, .. Nodes.Order(StringComparer.Ordinal)]);
             return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..16];
         }
     }

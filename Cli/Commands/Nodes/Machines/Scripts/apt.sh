@@ -1,12 +1,13 @@
 # shellcheck shell=sh
 # Usage: apt.sh setup|download|upgrade PACKAGE.deb
-# Writes the files log, progress and succeeded in its working directory. It never removes a package.
+#        apt.sh update
+# Writes the files log, progress, result and succeeded in its working directory. It never removes a package.
 set -eu
 exec > log 2>&1
 # needrestart would restart Docker, and this service.
 export LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 APT_LISTCHANGES_FRONTEND=none
 mode=$1
-package=$2
+package=${2:-}
 deadline=$(($(date +%s) + 1200))
 
 has() { command -v "$1" > /dev/null; }
@@ -49,7 +50,17 @@ requirements() {
   fi
 }
 
-set -- "$package"
+installed_versions() {
+  dpkg-query -W -f '${db:Status-Status} ${binary:Package} ${Version}\n' | grep '^installed ' | sort
+}
+
+# A new kernel is a new package, which "apt-get upgrade" alone keeps back.
+apt_upgrade() {
+  UCF_FORCE_CONFFOLD=1 apt-get upgrade -y -q --with-new-pkgs --no-remove -o APT::Get::AutomaticRemove=false \
+    -o Acquire::Retries=3 -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold
+}
+
+set -- ${package:+"$package"}
 if [ "$(dpkg --audit)$(ls /var/lib/dpkg/updates)" ]; then
   if [ "$mode" = download ]; then
     # A repair can restart services, so it waits for this node's turn.
@@ -83,9 +94,20 @@ case $mode in
   upgrade)
     step 'installing the package' apt_install "$@"
     ;;
+  update)
+    installed_versions > before
+    # With outdated lists, the machine would only seem to be up to date.
+    step 'updating the package lists' apt-get update -q -o APT::Update::Error-Mode=any
+    [ $# = 0 ] || step 'repairing half-installed packages' apt_install "$@"
+    step 'installing updates' apt_upgrade
+    apt list --upgradable > upgradable
+    echo "installed=$(installed_versions | comm -13 before - | wc -l)" > result
+    echo "held=$(sed -n 's|/.*upgradable from.*||p' upgradable | sort -u | xargs)" >> result
+    sync
+    ;;
 esac
 
-if [ "$mode" != download ]; then
+if [ "$mode" = setup ] || [ "$mode" = upgrade ]; then
   rm -f "${package%/*}/installed.deb"
   mv "$package" "${package%/*}/installed.deb"
 fi

@@ -60,12 +60,12 @@ receive() { # DIGEST LENGTH
 }
 
 # Runs apt.sh as a service, so that dpkg outlives the connection.
-run_apt() { # SCRIPT MODE DIGEST
+run_apt() { # SCRIPT MODE [DIGEST]
   printf '%s\n' "$1" > $work/apt.sh
   : > $work/progress
   rm -f $work/succeeded $work/log
   systemd-run --quiet --collect --unit $unit --property EnvironmentFile=-/etc/environment \
-    --property WorkingDirectory=$work /bin/sh apt.sh "$2" "$packages/$3.deb"
+    --property WorkingDirectory=$work /bin/sh apt.sh "$2" ${3:+"$packages/$3.deb"}
   shown=''
   while is_installing; do
     sleep 0.5

@@ -60,12 +60,28 @@ inspect() {
   fact upgrade "$(cat $records/upgrade)"
   fact reboot "$(cat $records/reboot)"
   fact reboot-required "$([ -e /run/reboot-required ] && echo yes)"
+  fact newer-kernel "$(newer_kernel /boot "$(uname -r)" "$(sed -n 's/^btime //p' /proc/stat)")"
   fact system-state "$(systemctl is-system-running)"
   fact enabled "$(systemctl is-enabled swarmd)"
   fact retired "$(cat $records/retired)"
   fact synchronized "$(timeout 5 timedatectl show --property NTPSynchronized --value)"
   fact time "$(date +%s)"
 }
+
+# Debian creates /run/reboot-required only with unattended-upgrades. A flavour, such as -cloud-amd64, is not compared.
+newer_kernel() { # DIRECTORY RUNNING-RELEASE BOOT-TIME
+  newest=$(find "$1/" -maxdepth 1 -name 'vmlinuz-[0-9]*' ! -name '*.dpkg-*' -printf '%f\n' | cut -d - -f 2- |
+    while read -r release; do echo "$(kernel_number "$release") $release"; done | sort -k 1,1V | tail -n 1)
+  if [ "$newest" ] && dpkg --compare-versions "${newest%% *}" gt "$(kernel_number "$2")"; then
+    echo "${newest#* }"
+  elif [ "$(find "$1/" -maxdepth 1 -name "vmlinuz-$2" -newerct "@$3" ! -newerct now)" ]; then
+    # An update has replaced the running kernel's file.
+    echo "$2"
+  fi
+}
+kernel_number() { echo "$1" | sed -E 's/-[^0-9].*//; s/-/./g'; }
+
+has_address() { ! ip route get "$1" 2> /dev/null | grep -q '^local ' || echo yes; } # IP
 
 restic_version() {
   if has restic; then timeout 10 restic version; else timeout 10 apt-cache policy restic | grep Candidate:; fi

@@ -97,6 +97,8 @@ internal sealed class ModelMachine(string name, ModelSwarm swarm) : IRootShell
         "describe_package" => Encoding.ASCII.GetString(Convert.FromBase64String(words[1])).Split('\n'),
         "service_state" => [IsUp ? "ActiveState=active" : "ActiveState=failed"],
         "reachable" => words[1..],
+        "has_address" when words[1] == name => ["yes"],
+        "update_system" => ["installed=2", $"held={Facts.GetValueOrDefault("held")}"],
         _ => [],
     };
 
@@ -147,6 +149,20 @@ internal sealed class ModelMachine(string name, ModelSwarm swarm) : IRootShell
                 Facts["command"] = token;
                 swarm.Events.Add($"{name} runs {command}");
                 break;
+            case ["update_system", _]:
+                swarm.Events.Add($"{name} updates");
+                if (Facts.Remove("offered-kernel", out var kernel))
+                {
+                    Facts["newer-kernel"] = kernel;
+                }
+
+                break;
+            case ["renew_clone", _, var hostname]:
+                swarm.Events.Add($"{name} is renewed as {hostname}");
+                Facts["hostname"] = hostname;
+                Facts.Remove("certificate");
+                IsUp = false;
+                break;
             case ["reboot_machine"]:
                 Assert.Equal(name, swarm.Lease?.NodeId);
                 Assert.All(swarm.Machines.Where(other => other != this), other => Assert.True(other.Serves));
@@ -155,6 +171,7 @@ internal sealed class ModelMachine(string name, ModelSwarm swarm) : IRootShell
                 swarm.ServesFrom = swarm.Time.GetUtcNow() + swarm.StartTime;
                 Facts["boot"] += "+";
                 Facts.Remove("reboot-required");
+                Facts.Remove("newer-kernel");
                 _owner = "";
                 Start();
                 throw new IOException("Connection closed by remote host");

@@ -30,7 +30,10 @@ internal sealed class ModelManager(ModelSwarm swarm) : SwarmOrleans.Contracts.Co
             Id = machine.Name,
             Spec = new() { Annotations = new(), DesiredRole = machine.Role!.Value },
             Description = new() { Hostname = machine.Name, SwarmdVersion = machine.Reported },
-            Status = new() { State = machine.Serves ? NodeStatus.Types.State.Ready : NodeStatus.Types.State.Down },
+            Status = new(machine.Stored.Status ?? new())
+            {
+                State = machine.Serves ? NodeStatus.Types.State.Ready : NodeStatus.Types.State.Down,
+            },
             ManagerStatus = machine.Role == NodeRole.Manager
                 ? new() { Addr = "192.0.2.1:4242", Leader = machine == Leader }
                 : null,

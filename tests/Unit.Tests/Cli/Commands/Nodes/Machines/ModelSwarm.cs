@@ -51,6 +51,9 @@ internal sealed class ModelSwarm : IDisposable
     /// <summary>If set, it is <c>--package</c> in place of a local file.</summary>
     public string? Url { get; set; }
 
+    /// <summary>The user's answers to <c>node add</c>; null without a terminal.</summary>
+    public Func<string, Task<bool>>? Ask { get; set; }
+
     public ModelWebServer Web { get; } = new();
 
     public Func<Problem[]> Problems { get; set; } = () => [];
@@ -107,7 +110,7 @@ internal sealed class ModelSwarm : IDisposable
     public Task<int> AddAsync(string name, NodeRole role)
     {
         var run = NewRun();
-        var addition = new NodeAddition(run, new(run.OpenSwarm([]), run), new(Contexts, "prod"), role);
+        var addition = new NodeAddition(run, new(run.OpenSwarm([]), run), new(Contexts, "prod"), role) { Ask = Ask };
         return addition.RunAsync(SshUrl.Of(name), null);
     }
 

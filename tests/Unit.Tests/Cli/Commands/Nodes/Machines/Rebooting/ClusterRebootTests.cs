@@ -37,6 +37,31 @@ public sealed class ClusterRebootTests
     }
 
     [Fact]
+    public async Task Update_RebootsForANewerKernel_AndNamesWhatIsHeldBack_AlsoAfterAKill()
+    {
+        var options = All with { Updates = true, IfRequired = true };
+        for (var steps = 0; ; steps++)
+        {
+            using var swarm = await CreateAsync(3);
+            swarm.Machines[1].Facts["offered-kernel"] = "6.1.0-31-amd64";
+            swarm.Machines[2].Facts["held"] = "docker.io";
+            var wasKilled = await swarm.KillAfterAsync(steps, () => swarm.RebootAsync(options));
+            if (wasKilled)
+            {
+                await swarm.RebootAsync(options);
+            }
+
+            Assert.Equal(["m2 updates", "m2 reboots", "m3 updates", "m1 updates"], swarm.Events.Distinct());
+            Assert.Single(swarm.Events, "m2 reboots");
+            Assert.Contains("m3: Warning: held back: docker.io", swarm.Output.ToString());
+            if (!wasKilled)
+            {
+                return;
+            }
+        }
+    }
+
+    [Fact]
     public async Task TasksThatDoNotReturn_StopIt_AlsoWhenItIsRepeated()
     {
         using var swarm = await CreateAsync(3);
