@@ -14,7 +14,7 @@ namespace SwarmOrleans.Control.Nodes;
 /// <param name="OwnHosts">The names whose DNS records lead to no other node.</param>
 public sealed record MachineDeath(Node Node, StoreView After, GroupHealth Group, IReadOnlySet<string> OwnHosts);
 
-/// <summary>Says what a machine's death would cost, and what prevents that (NOD-10). Pure.</summary>
+/// <summary>Says what a machine's death would cost, and what prevents that (NOD-11). Pure.</summary>
 public static class FailureForecasts
 {
     /// <summary>The swarm first, and then its sites, services and data.</summary>

@@ -18,7 +18,7 @@ public sealed class FailureForecastTests
     private readonly FakeTimeProvider _time = new();
 
     [Theory]
-    [Covers("NOD-10")]
+    [Covers("NOD-11")]
     [InlineData("stateless", Outcome.Returns, "replicas on two nodes")]
     [InlineData("require", Outcome.Down, "--lost-node")]
     [InlineData("prefer", Outcome.ReturnsEmpty, "affinity require")]
