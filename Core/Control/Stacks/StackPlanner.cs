@@ -180,6 +180,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         }
 
         StackObjects.RequireChangeable(request.Name, stored);
+        string? keptImage = null;
         StackObjects.Check("service", spec.Annotations, () =>
         {
             spec = ServiceSettings.Resolve(view, spec, stored.Spec, keepSettings: true);
@@ -187,6 +188,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             // A deployment also finds an image that was pushed under the name that the service already has.
             ImagePins.Apply(view, spec, stored: null);
             Keep(stored.Spec, spec);
+            keptImage = UnreachableServers.KeepImage(view, stored, spec);
             DeployerSpecs.KeepConfined(stored, spec.Task);
             if (request.Intent != ChangeIntent.Scale)
             {
@@ -219,7 +221,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
 
         RecordChange(isSame ? StackChange.Types.Action.Keep : StackChange.Types.Action.Update, "service", name, stored.Id, stored.Spec, spec);
         _changes[^1].Reason = FixedSettings.Describe(stored.Spec, spec);
-        _changes[^1].Note = isSame && stored.HasSafeDefaults ? "" : order;
+        _changes[^1].Note = keptImage ?? (isSame && stored.HasSafeDefaults ? "" : order);
         return isSame ? null : new PlannedService(stored, spec, stored.Id);
     }
 
