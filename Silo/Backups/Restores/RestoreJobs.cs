@@ -128,7 +128,7 @@ internal sealed class RestoreJobs(
                 await SuspectAsync(row, cancellationToken);
                 var repair = row.Snapshot.Replay is { End: > 0 }
                     ? $"run \"swarmctl backup check {row.Progress.BackupOf}\" and restore again, "
-                        + "since the receiver may still have that WAL; otherwise "
+                        + "which takes an earlier base backup, or WAL from the receiver; otherwise "
                     : "";
                 throw new NodeStreamException(
                     $"{e.Message}; backup {BackupNames.ShortId(row.Snapshot)} may be damaged: {repair}"

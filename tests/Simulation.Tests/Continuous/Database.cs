@@ -196,7 +196,10 @@ internal sealed class Database(SimWorld world)
 
     private void NoteState()
     {
-        if (Head?.LastCommit is { } last && last != _states[^1].Commit)
+        // The observer learns the time of a switch a moment after it.
+        var isSwitching = Shop.View.All<VolumeRestore>().Any(
+            row => row.Progress is { Step: RestoreProgress.Types.Step.Installing, LoadsDump: false });
+        if (!isSwitching && Head?.LastCommit is { } last && last != _states[^1].Commit)
         {
             var restored = Row?.History?.RestoredAt?.ToDateTimeOffset().AddTicks(-1);
             _states.Add((restored > _states[^1].Time ? restored.Value : Now, last));

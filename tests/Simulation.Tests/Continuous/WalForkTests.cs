@@ -80,16 +80,22 @@ public sealed class WalForkTests
     });
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Receiver_ThatDiesBeforeItsFirstUpload_LeavesNoGap_UnlessTheServerRestarts(bool restarts) =>
-        Database.Run(async db =>
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void Receiver_ThatDiesRightAfterTheFirstBase_LeavesNoGap_UnlessTheServerRestarts(
+        bool hasUploaded, bool restarts) => Database.Run(async db =>
     {
         var replays = db.World.Wal.Replays;
         var former = db.Chain.Id;
         db.IsAudited = false;
-        replays.HoldsUploads = true;
+        replays.HoldsUploads = !hasUploaded;
+        replays.HoldsBases = true;
         await db.Shop.Get<ISwarmStore>().CommitAsync(EndOfChain(db), CancellationToken.None);
+        await db.World.PauseAsync(hasUploaded ? 330 : 1);
+        Assert.Equal(hasUploaded, db.Row!.History?.Tip is not null);
+        replays.HoldsUploads = true;
+        replays.HoldsBases = false;
         await db.Shop.UntilAsync("it has a base", () => db.Bases!.LastGood.Snapshot.Wal.ChainId != former);
         var chain = db.Chain;
         replays.HoldsBases = true;
@@ -104,13 +110,48 @@ public sealed class WalForkTests
         replays.HoldsUploads = false;
         await db.World.PauseAsync(90);
 
-        Assert.DoesNotContain(replays.Snapshots, s => s.Mode == BackupMode.Wal && s.Wal.ChainId == chain.Id);
+        var first = replays.Bases.Last().Wal;
+        Assert.False(new WalCatalog(replays.Snapshots).LastUploadOf(chain.Id)?.End >= first.End);
         Assert.Equal(!restarts, db.Point!.IsStreaming);
         if (!restarts)
         {
             var command = $"backup restore shop --before {meanwhile:O}";
             Assert.Equal(db.StateAt(meanwhile), await db.Operator.RestoreAsync(command));
         }
+    });
+
+    [Fact]
+    public void DamagedBase_CostsNoCommit_AlsoByTheRemedy() => Database.Run(async db =>
+    {
+        db.IsAudited = false;
+        await db.Shop.BackUpAsync();
+        await db.World.PauseAsync(15);
+        var arrived = await db.LastArrivalAsync();
+        await db.Operator.LoseAsync(db.Server);
+        var record = new BackupRecord(db.Bases!) { VerifyError = "it is damaged", VerifiedAt = null };
+        record.Health ??= new RepositoryHealth();
+        record.Health.DamagedIds.Add(record.LastGood.Snapshot.Id);
+        record.Health.DamagedAt = Google.Protobuf.WellKnownTypes.Timestamp.FromDateTimeOffset(db.Now);
+        await db.Shop.Get<ISwarmStore>().CommitAsync(new StoreTransaction().Update(record), CancellationToken.None);
+        await db.World.PauseAsync(15);
+
+        Assert.Equal(arrived, await db.Operator.RestoreAsync(db.Operator.RemedyForLossOf(db.Server).Commands[0]));
+    });
+
+    [Theory]
+    [InlineData("glibc 2.36", false)]
+    [InlineData("glibc 2.41", true)]
+    public void Restore_OfFilesFromAnotherLibrary_WarnsBeforehand(string present, bool warns) => Database.Run(async db =>
+    {
+        db.World.Wal.Replays.Bases.Single().Wal.Server.CLibrary = "glibc 2.36";
+        await db.Operator.LoseAsync(db.Server);
+        var row = db.Row!.Clone();
+        row.Server.CLibrary = present;
+        await db.Shop.Get<ISwarmStore>().CommitAsync(new StoreTransaction().Update(row), CancellationToken.None);
+
+        var shown = await db.Shop.BeginAsync(new() { LostNodeId = db.Server, DryRun = true });
+
+        Assert.Equal(warns, shown[0].Plan.Warnings.Any(text => text.Contains("indexes", StringComparison.Ordinal)));
     });
 
     [Fact]

@@ -80,6 +80,7 @@ internal sealed class ServerSessions(IBackupContainers containers, TimeProvider 
             DataPath = Text("path").Trim('/'),
             Port = Number("port"),
             Role = Text("role"),
+            CLibrary = Text("c_library"),
             Libraries = Text("shared_preload_libraries"),
             Settings = { values["setting"].Take(MaxEntries) },
             UnloggedTables = { values["unlogged"].Take(MaxEntries) },

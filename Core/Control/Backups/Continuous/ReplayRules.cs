@@ -48,6 +48,14 @@ public static class ReplayRules
         var origin = StreamsOf(view, row.Progress.BackupOf).Find(stream => stream.Owner == point.Owner);
         var isOfOpenChain = origin?.OpenChain()?.Id == point.Wal.ChainId;
         var warnings = OmissionsOf(isOfOpenChain ? origin!.Server : point.Wal.Server, point.Replay.Base).ToList();
+        var former = point.Replay.Base?.Wal?.Server?.CLibrary ?? "";
+        if (former.Length > 0 && own?.Server is { CLibrary.Length: > 0 } present && present.CLibrary != former)
+        {
+            warnings.Add(
+                $"its base backup was made with {former}, and its server now has {present.CLibrary}, so indexes on "
+                + "text can miss rows; rebuild them at once, as \"swarmctl status\" then says, or with reindexdb --all");
+        }
+
         if (point.Replay.Warning.Length > 0)
         {
             warnings.Add($"it goes back to {point.Time.ToDateTimeOffset():u}, because {point.Replay.Warning}");

@@ -78,14 +78,24 @@ public static class WalChains
     }
 
     /// <summary>
-    /// Lets the next chain continue the base backup of an open chain that has no upload yet. No digest exists of its
-    /// WAL, so only the run of the server that has made it can do that.
+    /// Lets the next chain continue the base backup of an open chain, until an upload has passed it. No digest
+    /// exists of its WAL, so only the run of the server that has made it can do that.
     /// </summary>
     public static void NoteBase(WalStream row, WalSpan? first)
     {
-        if (row.History?.Tip is not null || first?.Until is null || first.ChainId != row.OpenChain()?.Id)
+        if (first?.Until is null || first.ChainId != row.OpenChain()?.Id)
         {
             return;
+        }
+
+        // An upload from before the chain's first base backup leads nowhere.
+        if (row.History?.Tip is { } tip)
+        {
+            var precedesBase = tip.ChainId == first.ChainId && tip.Position < first.End;
+            if (!precedesBase || row.Ranges.Any(range => range.ChainId == first.ChainId))
+            {
+                return;
+            }
         }
 
         row.History ??= new WalHistory();

@@ -174,7 +174,13 @@ public static class WalStatus
         }
 
         ranges.RemoveAll(range => row.FailedBaseIds.Contains(range.BaseId));
-        ranges.RemoveAll(range => record is { VerifyError.Length: > 0 } && range.ChainId == lastBase?.Wal?.ChainId);
+        if (record is { VerifyError.Length: > 0 })
+        {
+            // A failed replay puts the chain's WAL in doubt. Damage that a check has found concerns only that backup.
+            var hasFailedReplay = record.VerifiedAt is not null;
+            ranges.RemoveAll(r => hasFailedReplay ? r.ChainId == lastBase?.Wal?.ChainId : r.BaseId == lastBase?.Id);
+        }
+
         return ranges;
     }
 

@@ -92,6 +92,7 @@ check_replication() {
 
 describe() {
   field role "$PGUSER"
+  field c_library "$({ getconf GNU_LIBC_VERSION || { ls /lib/ld-musl-* >&2 && echo musl; }; } 2> /dev/null || true)"
   [ "$stored" = $own_keep_size ] || field keep "$stored"
   run_psql -d template1 -F "$tab" -c "
     select name, setting from pg_settings where name in
