@@ -1,6 +1,6 @@
 using SwarmOrleans.Contracts;
 
-namespace SwarmOrleans.Cli.Commands.Monitoring;
+namespace SwarmOrleans.Cli.Output;
 
 /// <summary>Chooses the section of the manual's on-call page for a list of problems. Pure.</summary>
 internal static class OnCallPage

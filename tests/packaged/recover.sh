@@ -99,7 +99,7 @@ from_backups() {
 }
 
 after_lost_quorum() {
-  local rows host
+  local rows host receiver
   echo '== two of three are lost'
   boot 2
   reset_machine 3
@@ -111,6 +111,8 @@ after_lost_quorum() {
     arguments+=(--unlock-key-file unlock.key)
   fi
   is "with quorum it is refused" "$(refusal "${arguments[@]}" --force)" '*has quorum*refused'
+  until_true 400 "the WAL goes to another machine" prints 'WAL goes to m[34]' swarm backup ls
+  receiver=$(swarm backup ls | grep -oP 'WAL goes to m\K[34]')
   rows=$(visit 1)
   power_off 1
   run_on 2 systemctl stop swarmd
@@ -121,16 +123,17 @@ after_lost_quorum() {
 
   arguments+=(--force)
   kill_within 500 says 'Saved a state backup'
-  kill_within 3000 says 'restarting swarmd'
-  kill_within 1000 says ': demoted'
+  kill_within 3000 says 'admin@m4: res'
+  kill_within 1000 says 'ready as a manager'
   is "the repair names the database's outage" "$(refusal "${arguments[@]}")" '*counter_db*has quorum again*refused'
   is "it has forced once" "$(run_on 3 journalctl -u swarmd | grep -c 'becomes the only member')" 1
   is "and left no flag" "$(run_on 3 systemctl cat swarmd; cat "$lab/machine3/etc/default/swarmd")" '!(*force*)'
-  is "the manager without data is removed" "$(swarm node ls)" '!(* m3 *)'
+  is "a manager is removed only without data" "$(swarm node ls -q | wc -l)" $((receiver == 3 ? 3 : 2))
 
   echo '== the two return'
   for host in 1 2; do boot $host; done
   [ -z "${AUTOLOCK:-}" ] || until_true 120 "m2 is unlocked" unlock 1
+  [ -z "${AUTOLOCK:-}" ] || [ "$receiver" != 3 ] || until_true 120 "m3 is unlocked" unlock 2
   until_true 300 "the site is back" visit 3
   is "with every row" "$(($(visit 3 | cut -d ' ' -f 2) > ${rows#* } + 1))" 1
   until_true 120 "status finds no problem" swarm status

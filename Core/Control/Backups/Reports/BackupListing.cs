@@ -46,6 +46,7 @@ public static class BackupListing
                 Exclusion = unit.Exclusion,
                 NestedPaths = { unit.NestedPaths },
                 RecoveryPoint = hasData ? LossForecasts.RecoveryPointOf(view, unit, now) : null,
+                ReceiverIds = { ReceiversOf(hasData ? view.Find<WalStream>(unit.Id) : null) },
                 StreamState = isBase ? WalStatus.WordOf(view, BaseBackups.StreamOf(view, unit), now) : "",
             });
         }
@@ -76,4 +77,7 @@ public static class BackupListing
         var former = view.Find<Node>(nodeId) is null ? recovery?.Nodes.FirstOrDefault(node => node.Id == nodeId) : null;
         return former is null ? view.NodeName(nodeId) : $"{former.Hostname} (lost)";
     }
+
+    private static IEnumerable<string> ReceiversOf(WalStream? stream) =>
+        (stream?.Chains ?? []).Where(chain => !chain.HasEnded || chain.SpoolBytes > 0).Select(c => c.NodeId).Distinct();
 }

@@ -1,4 +1,4 @@
-using SwarmOrleans.Cli.Commands.Monitoring;
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Clusters;
 using SwarmOrleans.Control.Problems;
@@ -18,7 +18,7 @@ public sealed class QuorumProblemTests
     {
         var summary = new SwarmSummary { Managers = 3, Leader = leader, IsStale = isStale };
 
-        Assert.Equal(status, StatusCommand.ExitStatusOf(new ListProblemsResponse { Summary = summary }));
+        Assert.Equal(status, StatusReport.ExitStatusOf(new ListProblemsResponse { Summary = summary }));
     }
 
     [Theory]

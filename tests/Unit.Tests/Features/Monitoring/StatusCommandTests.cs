@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using SwarmOrleans.Cli.Commands.Monitoring;
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Testing;
 using SwarmOrleans.Tests.Unit.CommandLine;

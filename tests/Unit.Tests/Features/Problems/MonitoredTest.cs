@@ -1,5 +1,5 @@
-using SwarmOrleans.Cli.Commands.Monitoring;
 using SwarmOrleans.Cli.CommandTree;
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Access;
 using SwarmOrleans.Control.Monitoring;
@@ -128,7 +128,7 @@ public abstract class MonitoredTest : IManagerHealth
     private protected string Status()
     {
         using var output = new StringWriter();
-        StatusCommand.Write(new ListProblemsResponse { Problems = { List.List() } }, int.MaxValue, Now, output);
+        StatusReport.Write(new ListProblemsResponse { Problems = { List.List() } }, int.MaxValue, Now, output);
         return output.ToString();
     }
 

@@ -74,7 +74,7 @@ internal sealed class BackupRecovery(MachineRun run, RecoveryOptions options, Fu
         }
     }
 
-    private IEnumerable<string> ObstaclesOf(Machine machine, List<Package> packages)
+    private List<string> ObstaclesOf(Machine machine, List<Package> packages)
     {
         if (RecoveryRecord.IsBegun(machine.Facts, options))
         {

@@ -11,7 +11,7 @@ internal sealed class LostManagers(MachineRun run, SwarmAccess swarm)
     /// <returns>The names of those that stay as workers, because a removed node's data cannot return.</returns>
     public async Task<List<string>> GiveUpAsync(List<Node> lost)
     {
-        var data = await NodeData.ReadAsync(swarm);
+        var data = await NodeData.ReadAsync(swarm, lost);
         foreach (var node in lost.Where(node => node.Spec.DesiredRole == NodeRole.Manager))
         {
             await NodeCommands.ChangeAsync(

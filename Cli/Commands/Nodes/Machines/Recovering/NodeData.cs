@@ -3,16 +3,16 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
 
-/// <summary>The volumes and bound files on the swarm's nodes, with their backups.</summary>
-internal sealed class NodeData(IReadOnlyList<LocalVolume> volumes, ListBackupsResponse backups)
+/// <summary>The volumes, bound files and WAL on lost nodes, with their backups.</summary>
+internal sealed class NodeData(List<Node> lost, IReadOnlyList<LocalVolume> volumes, ListBackupsResponse backups)
 {
-    public static async Task<NodeData> ReadAsync(SwarmAccess swarm)
+    public static async Task<NodeData> ReadAsync(SwarmAccess swarm, List<Node> lost)
     {
         var volumes = await new LocalVolumeControl.LocalVolumeControlClient(swarm.Manager)
             .ListLocalVolumesAsync(new ListLocalVolumesRequest(), swarm.Options);
         var backups = await new BackupControl.BackupControlClient(swarm.Manager)
             .ListBackupsAsync(new ListBackupsRequest(), swarm.Options);
-        return new NodeData(volumes.Volumes, backups);
+        return new NodeData(lost, volumes.Volumes, backups);
     }
 
     /// <summary>A sentence for each volume or path of a node; none if it holds no data.</summary>
@@ -25,11 +25,19 @@ internal sealed class NodeData(IReadOnlyList<LocalVolume> volumes, ListBackupsRe
         var names = own.Select(volume => volume.Name)
             .Union(covered.Select(info => info.Volume))
             .Except(covered.SelectMany(info => info.NestedPaths));
-        return [.. names.Order(StringComparer.Ordinal).Select(name => $"{name}, {FateOf(name)}")];
 
-        string FateOf(string name) => covered.Find(info => info.Volume == name)?.RecoveryPoint switch
+        // A server that has survived still has those commits.
+        var received = backups.Backups
+            .Where(info => info.ReceiverIds.Contains(node.Id) && !covered.Contains(info))
+            .Where(info => lost.Exists(other => Lookup.NameOf(other) == info.NodeName))
+            .Select(info => $"the newest commits of {info.Volume}");
+        return [.. names.Order(StringComparer.Ordinal).Select(name => $"{name}, {FateOf(name)}"), .. received];
+
+        string FateOf(string name) => covered.Find(info => info.Volume == name) switch
         {
-            { Time: { } time } => $"whose backups reach {time.ToDateTimeOffset():u} or later",
+            { RecoveryPoint.Time: not null } info when lost.Exists(other => info.ReceiverIds.Contains(other.Id)) =>
+                "whose backups lack the commits since their last upload",
+            { RecoveryPoint.Time: { } time } => $"whose backups reach {time.ToDateTimeOffset():u} or later",
             _ when own.Exists(v => v.Name == name && v.State == LocalVolume.Types.State.Stale) => "an old copy",
             _ => "which has no backup",
         };

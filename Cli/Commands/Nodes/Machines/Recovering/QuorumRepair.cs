@@ -124,9 +124,10 @@ internal sealed class QuorumRepair(MachineRun run, string context, UnlockKey? ke
     {
         var swarm = AccessTo(chosen, isStale: true);
         await RequireForceAsync(chosen, swarm, survivors);
-        var data = await NodeData.ReadAsync(swarm);
+        var lost = (await swarm.NodesAsync()).FindAll(node => survivors.Lost.Exists(m => m.NodeId == node.Id));
+        var data = await NodeData.ReadAsync(swarm, lost);
         var destinations = new Destinations(run, _inventory);
-        foreach (var node in (await swarm.NodesAsync()).Where(n => survivors.Lost.Exists(m => m.NodeId == n.Id)))
+        foreach (var node in lost)
         {
             var name = Lookup.NameOf(node);
             var held = data.Of(node);

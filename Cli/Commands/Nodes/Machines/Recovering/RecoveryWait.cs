@@ -1,5 +1,5 @@
 using Grpc.Core;
-using SwarmOrleans.Cli.Commands.Monitoring;
+using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Contracts;
@@ -93,12 +93,12 @@ internal sealed class RecoveryWait(MachineRun run, SwarmAccess swarm)
         await run.WaitAsync(obstacle is null ? SettleTime : TimeSpan.Zero, async () =>
         {
             response = await client.ListProblemsAsync(new ListProblemsRequest(), swarm.Options);
-            return StatusCommand.ExitStatusOf(response) == 0 ? null : "it has problems";
+            return StatusReport.ExitStatusOf(response) == 0 ? null : "it has problems";
         });
         await run.Output.WriteLineAsync();
-        StatusCommand.Write(response, int.MaxValue, run.Time.GetUtcNow(), run.Output);
+        StatusReport.Write(response, int.MaxValue, run.Time.GetUtcNow(), run.Output);
         await run.Output.WriteLineAsync();
-        return obstacle is null ? StatusCommand.ExitStatusOf(response) : 1;
+        return obstacle is null ? StatusReport.ExitStatusOf(response) : 1;
     }
 
     private static bool IsUnderWay(VolumeRestore row) =>

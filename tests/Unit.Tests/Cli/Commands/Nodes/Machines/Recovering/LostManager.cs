@@ -56,6 +56,7 @@ internal sealed class LostManager(LostSwarm swarm, ModelMachine own) : Intercept
     public Task<ListBackupsResponse> ListBackups(ListBackupsRequest request, ServerCallContext context)
     {
         var response = new ListBackupsResponse { IsRecovering = swarm.IsStuck || swarm.DownloadPolls > 0 };
+        response.Backups.AddRange(swarm.Backups);
         if (swarm.DownloadPolls > 0)
         {
             swarm.DownloadPolls--;

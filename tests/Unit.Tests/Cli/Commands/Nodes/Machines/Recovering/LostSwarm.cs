@@ -21,6 +21,8 @@ internal sealed class LostSwarm(int size) : IDisposable
     /// <summary>The machines that have a volume.</summary>
     public HashSet<string> Holders { get; } = [];
 
+    public List<BackupInfo> Backups { get; } = [];
+
     /// <summary>The time of the target's last WAL upload.</summary>
     public Func<DateTimeOffset> LastUpload { get; set; } = () => DateTimeOffset.UnixEpoch;
 

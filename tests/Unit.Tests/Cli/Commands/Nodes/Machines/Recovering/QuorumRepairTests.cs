@@ -76,6 +76,22 @@ public sealed class QuorumRepairTests
         Assert.Empty(swarm.Model.Events);
     }
 
+    [Theory]
+    [InlineData("m2", false)]
+    [InlineData("m4", true)]
+    public async Task Receiver_OfALostDatabase_IsNotRemoved(string server, bool isRemoved)
+    {
+        using var swarm = await FiveAsync();
+        swarm.Lose("m1", "m2", "m3");
+        var point = new RecoveryPoint { Time = new() };
+        swarm.Backups.Add(new() { Volume = "db", NodeName = server, RecoveryPoint = point, ReceiverIds = { "m3" } });
+
+        await swarm.RepairAsync();
+
+        Assert.Equal(isRemoved, swarm["m3"].IsRemoved);
+        Assert.DoesNotContain("whose backups reach", $"{swarm.Model.Output}");
+    }
+
     [Fact]
     public async Task Managers_ThatReturnBeforeTheRepeatedCommand_AreNotGivenUp()
     {
