@@ -120,6 +120,8 @@ public sealed class RestorePlanTests
     [Fact]
     public void Migration_IsComparedWithTheDatabase_NotWithTheUploads() => Project.Run(async project =>
     {
+        // The migration runs within the second of that time.
+        await project.World.PauseAsync(1.01 - (project.Database.Now.Millisecond / 1000.0));
         var earlier = project.Database.Now;
         await project.ReleaseAsync();
         await project.World.PauseAsync(10);
@@ -144,6 +146,7 @@ public sealed class RestorePlanTests
         await project.World.PauseAsync(10);
         await project.Shop.BackUpAsync();
         var between = project.Database.Now;
+        await project.World.PauseAsync(2);
         await project.Commands.RunAsync($"backup restore shop --before {mistake:O}");
         var backups = project.World.Target.SnapshotsIn("volumes/uploads");
         var restored = backups.FindLast(snapshot => snapshot.Time <= mistake.ToTimestamp());

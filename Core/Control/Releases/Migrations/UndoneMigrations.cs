@@ -45,7 +45,7 @@ internal static class UndoneMigrations
     public static Release? ReleaseAt(StoreView view, Service migration, Timestamp? dataTime) =>
         view.ReleasesOf(ProblemObjects.StackOf(migration)).LastOrDefault(
             release => release.Outcome == Release.Types.Outcome.Succeeded
-                && release.StartedAt.Seconds <= dataTime?.Seconds);
+                && !IsAfter(release.StartedAt.ToDateTimeOffset(), dataTime));
 
     /// <summary>The undone migrations of a release that is newer than their data. A rollback to it runs none.</summary>
     public static IEnumerable<Service> MissingFor(StoreView view, Release release)
@@ -54,9 +54,10 @@ internal static class UndoneMigrations
         foreach (var released in view.Find<ReleaseSpecs>(release.Id)?.Services ?? [])
         {
             var migration = view.FindByName<Service>(released.Spec.Annotations.Name);
-            if (migration is not null && MarkOf(view, migration)?.DataTime?.Seconds < origin.StartedAt.Seconds)
+            var dataTime = migration is null ? null : MarkOf(view, migration)?.DataTime;
+            if (dataTime is not null && IsAfter(origin.StartedAt.ToDateTimeOffset(), dataTime))
             {
-                yield return migration;
+                yield return migration!;
             }
         }
     }
@@ -87,9 +88,16 @@ internal static class UndoneMigrations
         return hasRunSince && !mark.IsHeld ? null : mark;
     }
 
-    /// <summary>In whole seconds, as snapshots have them.</summary>
     public static bool RanAfter(StoreView view, Service migration, Timestamp? dataTime) =>
-        LastRunOf(view, migration)?.ToUnixTimeSeconds() > (dataTime?.Seconds ?? long.MinValue);
+        LastRunOf(view, migration) is { } lastRun && IsAfter(lastRun, dataTime);
+
+    // The time of a snapshot is cut to whole seconds, and a point in the WAL is exact.
+    private static bool IsAfter(DateTimeOffset moment, Timestamp? dataTime) => dataTime switch
+    {
+        null => true,
+        { Nanos: 0 } => moment.ToUnixTimeSeconds() > dataTime.Seconds,
+        _ => moment > dataTime.ToDateTimeOffset(),
+    };
 
     // After a rollback, the project expects only the runs up to the release that it has returned to.
     private static DateTimeOffset? LastRunOf(StoreView view, Service migration)
