@@ -134,8 +134,20 @@ public sealed class WalForkTests
         record.Health.DamagedAt = Google.Protobuf.WellKnownTypes.Timestamp.FromDateTimeOffset(db.Now);
         await db.Shop.Get<ISwarmStore>().CommitAsync(new StoreTransaction().Update(record), CancellationToken.None);
         await db.World.PauseAsync(15);
+        db.World.Wal.Replays.HoldsBases = true;
 
         Assert.Equal(arrived, await db.Operator.RestoreAsync(db.Operator.RemedyForLossOf(db.Server).Commands[0]));
+
+        // That damage is no cause of a later interruption.
+        await db.World.PauseAsync(15);
+        foreach (var nodeId in db.World.Agents.Keys.Where(id => id != db.Server))
+        {
+            db.PowerOff(nodeId);
+        }
+
+        await db.World.PauseAsync(10);
+        Assert.NotEmpty(db.Bases!.VerifyError);
+        Assert.DoesNotContain("verification", db.Point!.Notes.Single(note => note.StartsWith("not streaming")));
     });
 
     [Theory]

@@ -63,7 +63,9 @@ public static class WalStatus
             return $"{view.NodeName(node.Id)} does not answer, and its server may still take commits";
         }
 
-        if (WalFacts.RecordOf(view, row) is { VerifyError.Length: > 0 })
+        var record = WalFacts.RecordOf(view, row);
+        var isOfOpenChain = record?.LastGood?.Snapshot.Wal?.ChainId == row.OpenChain()?.Id;
+        if (record is { VerifyError.Length: > 0 } && (record.VerifiedAt is not null || isOfOpenChain))
         {
             return "its base backup and WAL have failed their verification";
         }
