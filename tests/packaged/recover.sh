@@ -136,6 +136,8 @@ after_lost_quorum() {
   [ -z "${AUTOLOCK:-}" ] || [ "$receiver" != 3 ] || until_true 120 "m3 is unlocked" unlock 2
   until_true 300 "the site is back" visit 3
   is "with every row" "$(($(visit 3 | cut -d ' ' -f 2) > ${rows#* } + 1))" 1
+  # A backup that has failed meanwhile is retried only after its backoff, so status advises this command.
+  until_true 120 "the missed backup is taken" swarm backup run counter_db
   until_true 120 "status finds no problem" swarm status
   for host in 1 2; do
     until_true 60 "$(name_of $host) is no manager" fails run_on $host swarmctl cluster status
