@@ -183,6 +183,17 @@ public sealed class WalForkTests
     });
 
     [Fact]
+    public void JoiningNode_IsNoFailedReceiver() => Database.Run(agents: 1, story: async db =>
+    {
+        var joining = new Node { Id = "joining", Spec = new NodeSpec(), Status = new NodeStatus() };
+        await db.Shop.Get<ISwarmStore>().CommitAsync(new StoreTransaction().Create(joining), CancellationToken.None);
+        await db.World.PauseAsync(330);
+
+        // The simulated manager has no agent.
+        Assert.Equal("m1 is not READY, or not active", db.Row!.ReceiverError);
+    });
+
+    [Fact]
     public void ContinuedBackups_StayUntilANewBaseHasAged() => Database.Run(async db =>
     {
         db.IsAudited = false;

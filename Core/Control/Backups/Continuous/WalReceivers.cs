@@ -24,14 +24,15 @@ public static class WalReceivers
 
     /// <summary>
     /// The nodes to try in turn, each with what rules it out. The present receiver comes first, and the server's own
-    /// node last. Managers precede workers, because they hold every secret anyway.
+    /// node last. Managers precede workers, because they hold every secret anyway. A node that is still joining is
+    /// left out.
     /// </summary>
     public static List<(Node Node, string? Obstacle)> CandidatesOf(StoreView view, WalStream row, SwarmTask task)
     {
         var presentId = row.OpenChain()?.NodeId;
         var loads = view.All<WalStream>().ToLookup(other => other.OpenChain()?.NodeId);
         var others = view.All<Node>()
-            .Where(node => node.Id != task.NodeId)
+            .Where(node => node.Id != task.NodeId && node.Description is not null)
             .Select(node => (Node: node, Obstacle: ObstacleOf(node)))
             .OrderBy(candidate => candidate.Obstacle is not null)
             .ThenBy(candidate => candidate.Node.Id != presentId)
