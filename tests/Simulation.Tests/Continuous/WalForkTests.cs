@@ -153,7 +153,7 @@ public sealed class WalForkTests
     [Theory]
     [InlineData("glibc 2.36", false)]
     [InlineData("glibc 2.41", true)]
-    public void Restore_OfFilesFromAnotherLibrary_WarnsBeforehand(string present, bool warns) => Database.Run(async db =>
+    public void Restore_OfFilesFromAnotherLibrary_Warns(string present, bool warns) => Database.Run(async db =>
     {
         db.World.Wal.Replays.Bases.Single().Wal.Server.CLibrary = "glibc 2.36";
         await db.Operator.LoseAsync(db.Server);

@@ -53,7 +53,8 @@ public static class ReplayRules
         {
             warnings.Add(
                 $"its base backup was made with {former}, and its server now has {present.CLibrary}, so indexes on "
-                + "text can miss rows; rebuild them at once, as \"swarmctl status\" then says, or with reindexdb --all");
+                + "text can miss rows; rebuild them at once, as \"swarmctl status\" then says, "
+                + "or with reindexdb --all");
         }
 
         if (point.Replay.Warning.Length > 0)
