@@ -18,9 +18,15 @@ build_nuget() { "$tree/package" nuget; }
 
 mkdir -p "$tree"
 if [ ! -e "$tree/$kind.built" ]; then
-  git archive "$commit" | tar -xC "$tree"
-  "build_$kind" >&2
-  touch "$tree/$kind.built"
+  # Checks that run at once build one release at a time. The build's servers would inherit the lock.
+  (
+    flock 9
+    [ ! -e "$tree/$kind.built" ] || exit 0
+    [ -e "$tree/unpacked" ] || git archive "$commit" | tar -xC "$tree"
+    touch "$tree/unpacked"
+    "build_$kind" >&2 9>&-
+    touch "$tree/$kind.built"
+  ) 9> artifacts/releases/lock
 fi
 case $kind in
   programs) echo "$tree/artifacts/bin" ;;

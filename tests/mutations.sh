@@ -3,7 +3,7 @@
 # Arguments: parts of names of the mutations to try.
 set -e
 cd "$(dirname "$0")/.."
-dotnet build tests/Specifications.Tests -c Release -v q
-dotnet build tests/Unit.Tests -c Release -v q
-dotnet build tests/Mutations -c Release -v q
+for project in Specifications.Tests Unit.Tests Mutations; do
+  [ "${SOLUTION_BUILT:-}" ] || dotnet build tests/$project -c Release -v q
+done
 FULL_DEPTH=1 exec artifacts/bin/Mutations/release/Mutations "$@"

@@ -5,6 +5,21 @@ machine_tools='clang debootstrap dnsmasq dpkg-scanpackages jq ssh-keygen systemd
 # networks/real-stack/image.sh builds its image from these.
 app_tools='nginx npm redis-server traefik'
 
+# Prepares a folder once in a run: another check may be using it.
+# shellcheck disable=SC2154 # run-extended sets the variable.
+once() { # COMMAND...
+  local marker
+  marker=$prepared/$(md5sum <<< "$*" | cut -c -32)
+  (
+    flock 9
+    [ ! -e "$marker" ] || exit 0
+    "$@" && touch "$marker"
+  ) 9> "$prepared/lock"
+}
+from_conda() { # FOLDER PACKAGE...
+  once micromamba create -qy -p "$PWD/artifacts/$1" -c conda-forge "${@:2}"
+}
+
 end_to_end() { "$bin"/EndToEnd.Tests/release/EndToEnd.Tests -failSkips "$@"; }
 older_engine() {
   PATH=/usr/sbin:$PATH end_to_end -class '*.StockEngineTests' -class '*.DockerTests' -class '*.VolumeGuardTests' \
@@ -26,24 +41,24 @@ offsite_backups() {
   end_to_end -showLiveOutput -class '*.DatabaseBackupTests' -class '*.BackupModeTests' -class '*.BackupFaultTests'
 }
 backup_dumps() {
-  tests/unpack-mariadb.sh artifacts/mariadb &&
+  once tests/unpack-mariadb.sh artifacts/mariadb &&
     end_to_end -showLiveOutput -class '*.DumpExampleTests' -class '*.DumpCommandTests' \
       -class '*.EndedCommandTests' -method- '*.EarlierRelease_*'
 }
 backup_presets() {
-  tests/unpack-mariadb.sh artifacts/mariadb &&
-    micromamba create -qy -p "$PWD/artifacts/postgres-18" -c conda-forge postgresql=18 &&
+  once tests/unpack-mariadb.sh artifacts/mariadb &&
+    from_conda postgres-18 postgresql=18 &&
     end_to_end -showLiveOutput -class '*.DumpPresetTests'
 }
 backup_table() {
-  tests/unpack-mariadb.sh artifacts/mariadb &&
-    tests/unpack-root.sh artifacts/roots/mariadb-11 trixie mariadb-server &&
-    tests/unpack-root.sh artifacts/roots/postgres-17 trixie postgresql-17{,-timescaledb,-pgvector} &&
-    tests/unpack-root.sh artifacts/roots/postgres-18 forky postgresql-18{,-timescaledb} &&
-    micromamba create -qy -p "$PWD/artifacts/postgres-13" -c conda-forge postgresql=13 &&
-    micromamba create -qy -p "$PWD/artifacts/postgres-14" -c conda-forge postgresql=14 &&
-    micromamba create -qy -p "$PWD/artifacts/postgres-17.5" -c conda-forge postgresql=17.5 &&
-    micromamba create -qy -p "$PWD/artifacts/mysql" -c conda-forge mysql-server=8 mysql-client=8 &&
+  once tests/unpack-mariadb.sh artifacts/mariadb &&
+    once tests/unpack-root.sh artifacts/roots/mariadb-11 trixie mariadb-server &&
+    once tests/unpack-root.sh artifacts/roots/postgres-17 trixie postgresql-17{,-timescaledb,-pgvector} &&
+    once tests/unpack-root.sh artifacts/roots/postgres-18 forky postgresql-18{,-timescaledb} &&
+    from_conda postgres-13 postgresql=13 &&
+    from_conda postgres-14 postgresql=14 &&
+    from_conda postgres-17.5 postgresql=17.5 &&
+    from_conda mysql mysql-server=8 mysql-client=8 &&
     end_to_end -showLiveOutput -class '*.TrialTableTests'
 }
 backup_uploads() {
@@ -56,14 +71,14 @@ backup_upgrade() {
   done
 }
 postgres_upgrade() {
-  micromamba create -qy -p "$PWD/artifacts/postgres-18" -c conda-forge postgresql=18 &&
-    micromamba create -qy -p "$PWD/artifacts/postgres-14" -c conda-forge postgresql=14 &&
-    tests/unpack-root.sh artifacts/roots/trixie trixie libc-bin &&
+  from_conda postgres-18 postgresql=18 &&
+    from_conda postgres-14 postgresql=14 &&
+    once tests/unpack-root.sh artifacts/roots/trixie trixie libc-bin &&
     end_to_end -showLiveOutput -class '*.PostgresUpgradeTests' -class '*.MovedTagTests'
 }
 continuous() {
-  micromamba create -qy -p "$PWD/artifacts/postgres-13" -c conda-forge postgresql=13 &&
-    micromamba create -qy -p "$PWD/artifacts/postgres-18" -c conda-forge postgresql=18 &&
+  from_conda postgres-13 postgresql=13 &&
+    from_conda postgres-18 postgresql=18 &&
     end_to_end -showLiveOutput "$@"
 }
 earlier_backups() {
@@ -72,7 +87,7 @@ earlier_backups() {
     end_to_end -showLiveOutput -method '*.DumpCommandTests.EarlierRelease_*'
 }
 patroni() {
-  tests/unpack-debian.sh artifacts/debian &&
+  once tests/unpack-debian.sh artifacts/debian &&
     end_to_end -showLiveOutput -class '*.PatroniFailoverTests' -class '*.PatroniRecoveryTests'
 }
 backup_series() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -class '*.OldManagerTests'; }
@@ -149,18 +164,11 @@ with_release() { # COMMIT COMMAND
   PATH=/usr/sbin:$PATH "$2" "$programs"
 }
 takeover_26() {
-  tests/unpack-docker.sh artifacts/docker-26 trixie || return
+  once tests/unpack-docker.sh artifacts/docker-26 trixie || return
   PATH=$PWD/artifacts/docker-26/bin:$PATH tests/takeover/run.sh single locked three backup large
 }
 
-# Adds the package as the last argument. It is built for the first check that needs it.
-with_package() { # COMMAND...
-  if [ -z "${PACKAGE:-}" ]; then
-    ./package linux-x64 || return
-    PACKAGE=$PWD/artifacts/packages/swarmorleans_$(dotnet msbuild Node -getProperty:Version)_amd64.deb
-  fi
-  "$@" "$PACKAGE"
-}
+with_package() { "$@" "$PACKAGE"; }
 image() { PROGRAMS=$(dirname "$1")/linux-x64 tests/image.sh; }
 small_machines() { CORES=0.25 MEMORY=512 PROGRAMS=${1%/*}/linux-x64 tests/images/tutorial.sh; }
 kernel() { PACKAGE=$1 tests/kernel/run.sh; }

@@ -18,19 +18,13 @@ start_pebble() {
 }
 
 start_storage() {
-  # SeaweedFS's sockets in /tmp have fixed names: a second server would write into the first one's volumes.
-  if pgrep -x weed > /dev/null; then
-    echo "FAILED: another SeaweedFS server runs on this machine"
-    return 1
-  fi
   mkdir "$lab/storage" "$lab/safe"
   echo 'a long password' > "$lab/safe/backup.password"
   printf '%s\n' AWS_ACCESS_KEY_ID=tutorial AWS_SECRET_ACCESS_KEY=tutorial-secret > "$lab/safe/backup.env"
   cp "$lab"/safe/* "$lab/checkout/"
   jq -n '{identities: [{name: "backups", credentials: [{accessKey: "tutorial", secretKey: "tutorial-secret"}],
-    actions: ["Admin", "Read", "Write", "List"]}]}' > "$lab/s3.json"
-  detach "$user" "$lab/storage.pid" "$lab/storage.log" weed server -dir="$lab/storage" -ip="$at" \
-    -s3 -s3.config="$lab/s3.json" -volume.max=100 -master.volumeSizeLimitMB=1024 -master.raftHashicorp
+    actions: ["Admin", "Read", "Write", "List"]}]}' > "$lab/storage/s3.json"
+  detach "$user" "$lab/storage.pid" "$lab/storage.log" "$root/tests/seaweedfs.sh" "$lab/storage" "$at"
 }
 
 # Runs the page's next block.

@@ -1,13 +1,11 @@
 using System.Globalization;
 using SwarmOrleans.Lab.Hosts;
+using SwarmOrleans.Testing;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>
-/// SeaweedFS on the lab's client. It requires credentials. Its sockets in /tmp have fixed names, so a machine can run
-/// only one at a time.
-/// </summary>
+/// <summary>SeaweedFS on the lab's client. It requires credentials.</summary>
 internal sealed class S3Server(TestLab lab)
 {
     public const string SecretKey = "storage-secret-52c8e0";
@@ -39,11 +37,10 @@ internal sealed class S3Server(TestLab lab)
         var client = lab.Client;
         Directory.CreateDirectory(DataDirectory);
         await client.WriteAsync(EnvironmentFile, $"AWS_ACCESS_KEY_ID=backups\nAWS_SECRET_ACCESS_KEY={SecretKey}\n");
-        await client.WriteAsync("s3.json", Identities);
+        await client.WriteAsync(Path.Combine(DataDirectory, "s3.json"), Identities);
         await client.WriteAsync("probe", "stored");
-        _process = await client.StartAsync(
-            "weed", "weed", "server", $"-dir={DataDirectory}", $"-ip={client.Address}", "-s3", "-s3.config=s3.json",
-            "-volume.max=100", "-master.volumeSizeLimitMB=1024", "-master.raftHashicorp", "-metricsPort=9327");
+        var server = Path.Combine(RepositoryRoot.Path, "tests", "seaweedfs.sh");
+        _process = await client.StartAsync("weed", server, DataDirectory, $"{client.Address}", "-metricsPort=9327");
         var probe = $"http://{client.Address}:8888/probe";
         await client.UntilPrintsAsync(
             $"curl -sS http://{client.Address}:8333/status; curl -fsS -F file=@probe {probe}; curl -fsS {probe}",

@@ -17,7 +17,7 @@ public sealed class ExtendedRunnerTests : IAsyncLifetime
         await ShellAsync($$"""
             mkdir -p tests/extended
             cp "$1/tests/run-extended" tests
-            cp "$1/tests/extended/commands.sh" tests/extended
+            cp "$1"/tests/extended/*.sh tests/extended
             echo artifacts > .gitignore
             echo 'echo 0.5.0+0123456789' > swarmd
             chmod +x swarmd
@@ -27,11 +27,11 @@ public sealed class ExtendedRunnerTests : IAsyncLifetime
               GIT_COMMITTER_DATE=$year-01-01T00:00Z git -c user.name=a -c user.email=a@b commit --allow-empty -qm $year
             done
             cat > {{Table}} << END
-            recent | data  |  20 | $(git rev-parse --short HEAD)  | sh | true
-            long   | data  | 100 | $(git rev-parse --short HEAD~) | sh | true
-            old    | data  |  30 | $(git rev-parse --short HEAD~) | sh | true
-            broken | other |   - | - | sh           | false
-            absent | other |   - | - | no-such-tool | true
+            recent | data  |  20 | $(git rev-parse --short HEAD)  | shared | sh | true
+            long   | data  | 100 | $(git rev-parse --short HEAD~) | shared | sh | true
+            old    | data  |  30 | $(git rev-parse --short HEAD~) | shared | sh | true
+            broken | other |   - | - | shared | sh           | false
+            absent | other |   - | - | shared | no-such-tool | true
             END
             """);
     }
@@ -57,7 +57,7 @@ public sealed class ExtendedRunnerTests : IAsyncLifetime
     public async Task OnlyAPass_IsRecorded(string other, int status)
     {
         Assert.EndsWith($"status {status}", await ShellAsync($"{Run} old {other}; echo status $?"));
-        Assert.Matches(@"^old +\| data +\| +\d+ \| 01234567 \| sh \| true$", await RecordedAsync());
+        Assert.Matches(@"^old +\| data +\| +\d+ \| 01234567 \| shared \| sh \| true$", await RecordedAsync());
     }
 
     [Fact]
@@ -81,6 +81,57 @@ public sealed class ExtendedRunnerTests : IAsyncLifetime
     {
         await ShellAsync("git tag v1 HEAD~; git -c user.name=a -c user.email=a@b commit --amend --allow-empty -qm new");
         Assert.EndsWith("since v1: recent", await ShellAsync($"{Run} --unproven recent"));
+    }
+
+    [Fact]
+    public async Task CheckForAnotherMachine_RunsOnlyByName_AndHoldsUpNoRelease()
+    {
+        await ShellAsync($"git tag v1 HEAD~; echo 'far | far | - | - | needs a GPU | sh | true' >> {Table}");
+
+        Assert.DoesNotContain("far", await ShellAsync($"{Run} --list"));
+        Assert.EndsWith("1 passed, 0 failed, 0 skipped", await ShellAsync($"{Run} far"));
+        Assert.Equal(
+            "far has no pass since v1, and needs a GPU\nstatus 0",
+            await ShellAsync($"{Run} --unproven far; echo status $?"));
+    }
+
+    [Fact]
+    public async Task Jobs_RunChecksThatCanShareTheMachineAtOnce()
+    {
+        // Each check ends only once the other has started.
+        await ShellAsync($"""
+            echo 'touch $1; until [ -e $2 ]; do sleep 0.1; done' > meet
+            echo 'one | pair | - | - | shared | sh | timeout 60 sh meet one two' >> {Table}
+            echo 'two | pair | - | - | cpu    | sh | timeout 60 sh meet two one' >> {Table}
+            """);
+
+        Assert.EndsWith("2 passed, 0 failed, 0 skipped", await ShellAsync($"{Run} --jobs 2 --area pair"));
+    }
+
+    [Theory]
+    [InlineData("idle", "shared", 2)]
+    [InlineData("idle", "idle", 2)]
+    [InlineData("cpu", "cpu", 2)]
+    [InlineData("shared", "shared", 1)]
+    public async Task Jobs_KeepOtherChecksApart(string first, string second, int jobs)
+    {
+        await ShellAsync($"""
+            echo 'mkdir taken && sleep 0.5 && rmdir taken' > take
+            echo 'one | pair | - | - | {first}  | sh | sh take' >> {Table}
+            echo 'two | pair | - | - | {second} | sh | sh take' >> {Table}
+            """);
+
+        Assert.EndsWith("2 passed, 0 failed, 0 skipped", await ShellAsync($"{Run} --jobs {jobs} --area pair"));
+    }
+
+    [Fact]
+    public async Task Jobs_ReportEachChecksOwnResult()
+    {
+        var output = await ShellAsync($"{Run} --jobs 5; echo status $?");
+
+        Assert.Matches("FAILED +broken", output);
+        Assert.Matches("skipped +absent", output);
+        Assert.EndsWith("3 passed, 1 failed, 1 skipped\nstatus 1", output);
     }
 
     private Task<string> RecordedAsync() => ShellAsync($"grep 01234567 {Table}");
