@@ -3,10 +3,10 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
-/// <summary>Restores each backup that is listed as good into another volume, and starts PostgreSQL on it.</summary>
-internal sealed class BackupCheck(TestLab lab, Operator @operator, Ledger ledger, History history)
+/// <summary>Restores each backup that is listed as good into another volume, and reads its orders or uploads.</summary>
+internal sealed class BackupCheck(TestLab lab, Operator @operator, Store[] stores, History history)
 {
-    private const string Copy = "copy";
+    private const string ReadUploads = "find /copy -name '*.txt' -exec cat {} +";
 
     // The copy has the pid file of the server that it was taken from.
     private const string ReadOrders = """
@@ -20,19 +20,9 @@ internal sealed class BackupCheck(TestLab lab, Operator @operator, Ledger ledger
     {
         // The site can be back before the node of the last fault, and a node that is down takes no restore.
         await lab.Swarm.UntilReadyAsync(lab.Hosts);
-        List<BackupSnapshot> good = [];
-        await history.ExpectAsync("a good backup is listed", async () =>
+        foreach (var store in stores)
         {
-            good = await @operator.QueryAsync<BackupSnapshot>($"backup ls {Project.Volume}");
-            good.RemoveAll(backup => backup.IsDamaged);
-            return good.Count > 0;
-        });
-        foreach (var backup in good)
-        {
-            if (await FindFaultAsync($"--from-backup {backup.Id}", backup.Time.ToDateTimeOffset()) is { } fault)
-            {
-                history.Violation($"backup {backup.Id[..8]} is listed as good, but {fault}");
-            }
+            await CheckAsync(store);
         }
     }
 
@@ -54,23 +44,45 @@ internal sealed class BackupCheck(TestLab lab, Operator @operator, Ledger ledger
     public async Task RestorePointsAsync()
     {
         await lab.Swarm.UntilReadyAsync(lab.Hosts);
+        var database = stores.Single(IsDatabase);
         foreach (var range in await UntilStreamingAsync())
         {
             var start = range.Start.ToDateTimeOffset();
             var time = start + ((range.End.ToDateTimeOffset() - start) * 0.9);
             var text = time.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
-            if (await FindFaultAsync($"--before {text}", time) is { } fault)
+            if (await FindFaultAsync(database, $"--before {text}", time) is { } fault)
             {
                 history.Violation($"{text} is in a listed range, but {fault}");
             }
         }
     }
 
-    private async Task<string?> FindFaultAsync(string choice, DateTimeOffset time)
+    private static bool IsDatabase(Store store) => store.Volume == Project.Volume;
+
+    private async Task CheckAsync(Store store)
+    {
+        List<BackupSnapshot> good = [];
+        await history.ExpectAsync($"a good backup of {store.Volume} is listed", async () =>
+        {
+            good = await @operator.QueryAsync<BackupSnapshot>($"backup ls {store.Volume}");
+            good.RemoveAll(backup => backup.IsDamaged);
+            return good.Count > 0;
+        });
+        foreach (var backup in good)
+        {
+            if (await FindFaultAsync(store, $"--from-backup {backup.Id}", backup.Time.ToDateTimeOffset()) is { } fault)
+            {
+                history.Violation($"backup {backup.Id[..8]} is listed as good, but {fault}");
+            }
+        }
+    }
+
+    private async Task<string?> FindFaultAsync(Store store, string choice, DateTimeOffset time)
     {
         var host = lab.Hosts[0];
-        var flags = $"--backup-of {Project.Volume} {choice} --node {host} --force --discard-former";
-        var restore = $"volume restore {Copy} {flags}";
+        var copy = $"{store.Items}-copy";
+        var flags = $"--backup-of {store.Volume} {choice} --node {host} --force --discard-former";
+        var restore = $"volume restore {copy} {flags}";
 
         // A busy machine can be without a leader for a moment.
         if (!await @operator.RunAsync(restore) && !await @operator.RunAsync(restore))
@@ -78,18 +90,19 @@ internal sealed class BackupCheck(TestLab lab, Operator @operator, Ledger ledger
             return "it does not restore";
         }
 
-        var result = await host.Engine.TryDockerAsync(
-            "run", "--rm", "--network", "none", "-v", $"{Copy}:/var/lib/postgresql/data", "postgres",
-            "sh", "-c", ReadOrders);
+        string[] reader = IsDatabase(store)
+            ? ["-v", $"{copy}:/var/lib/postgresql/data", "postgres", "sh", "-c", ReadOrders]
+            : ["-v", $"{copy}:/copy", "base", "sh", "-c", ReadUploads];
+        var result = await host.Engine.TryDockerAsync(["run", "--rm", "--network", "none", .. reader]);
         if (!result.IsSuccess)
         {
-            return $"PostgreSQL cannot read it: {result.StandardError}";
+            return $"it cannot be read: {result.StandardError}";
         }
 
-        var missing = ledger.OwedAt(time);
-        history.Note($"{choice} owes {missing.Count} orders");
+        var missing = store.Ledger.OwedAt(time);
+        history.Note($"{choice} owes {missing.Count} {store.Items}");
         var rows = result.StandardOutput.Lines();
         missing.ExceptWith(rows.Select(line => long.Parse(line, CultureInfo.InvariantCulture)));
-        return missing.Count > 0 ? $"it lacks {missing.Count} orders from before its time" : null;
+        return missing.Count > 0 ? $"it lacks {missing.Count} {store.Items} from before its time" : null;
     }
 }

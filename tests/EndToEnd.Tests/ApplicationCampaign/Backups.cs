@@ -4,8 +4,8 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
-/// <summary>Backs up, restores and undoes, and tells the ledger what the swarm has announced.</summary>
-internal sealed partial class Backups(TestLab lab, Operator @operator, Site site, Ledger ledger, History history)
+/// <summary>Backs up, restores and undoes, and tells the ledgers what the swarm has announced.</summary>
+internal sealed partial class Backups(TestLab lab, Operator @operator, Store[] stores, History history)
 {
     private readonly HashSet<string> _knownRestores = [];
     private string? _lastRestore;
@@ -29,49 +29,70 @@ internal sealed partial class Backups(TestLab lab, Operator @operator, Site site
 
     /// <summary>Call it when the site is back after a step.</summary>
     /// <param name="stepBegin">Only the commands since then count.</param>
-    public Task NoteSwapAsync(DateTimeOffset stepBegin) => history.ExpectAsync("no restore is running", async () =>
+    /// <returns>How many volumes have got another content.</returns>
+    public async Task<int> NoteSwapsAsync(DateTimeOffset stepBegin)
     {
-        var list = (await @operator.QueryAsync<ListBackupsResponse>("backup ls")).Single();
-        if (list.Restores.Any(row => row.Progress?.Step != RestoreProgress.Types.Step.Ended))
+        var count = 0;
+        await history.ExpectAsync("no restore is running", async () =>
         {
-            return false;
-        }
+            var list = (await @operator.QueryAsync<ListBackupsResponse>("backup ls")).Single();
+            if (list.Restores.Any(row => row.Progress?.Step != RestoreProgress.Types.Step.Ended))
+            {
+                return false;
+            }
 
-        var now = TimeProvider.System.GetUtcNow();
-        var stored = await site.ReadAsync("orders");
-        var listed = list.SetAside.LastOrDefault(row => IsNewSuccess(row) && row.Volume == Project.Volume);
-        var swap = PrintedSince(stepBegin);
-        if (swap is null && listed is not null)
-        {
-            // The command has lost its connection, and the restore went on.
-            var isUndo = listed.Progress.UndoesId.Length > 0;
-            swap = new Swap(isUndo ? null : listed.Snapshot.Time.ToDateTimeOffset(), stepBegin, now);
-        }
+            // A read that fails repeats all this, so no ledger changes before the last one.
+            var now = TimeProvider.System.GetUtcNow();
+            var contents = await Task.WhenAll(stores.Select(store => store.ReadAsync()));
+            foreach (var (store, stored) in stores.Zip(contents))
+            {
+                var listed = list.SetAside.LastOrDefault(row => IsNewSuccess(row) && row.Volume == store.Volume);
+                if ((PrintedSince(stepBegin, store.Volume) ?? UnprintedSwap(listed, stepBegin, now)) is { } swap)
+                {
+                    Apply(swap, store, stored);
+                    _lastRestore = listed?.Progress.GroupId;
+                    count++;
+                }
+            }
 
-        if (swap is not null)
-        {
-            var owed = ledger.Owed().Count;
-            ledger.Apply(swap, stored);
-            _lastRestore = listed?.Progress.GroupId;
-            var content = swap.BackupTime is null ? "the former content" : $"the backup of {swap.BackupTime:u}";
-            history.Note($"{content} is in place: {ledger.Owed().Count} orders are owed instead of {owed}");
-        }
+            _knownRestores.UnionWith(list.SetAside.Select(row => row.Progress.GroupId));
+            return true;
+        });
+        return count;
+    }
 
-        _knownRestores.UnionWith(list.SetAside.Select(row => row.Progress.GroupId));
-        return true;
-    });
-
-    [GeneratedRegex($@"Volume {Project.Volume}: (swapped back|restored backup \S+ of (?<time>\S+)) on")]
+    [GeneratedRegex(@"Volume (?<volume>\S+): (swapped back|restored backup \S+ of (?<time>\S+)) on")]
     private static partial Regex Announcement();
+
+    // The command has lost its connection, and the restore went on.
+    private static Swap? UnprintedSwap(VolumeRestore? listed, DateTimeOffset begin, DateTimeOffset end)
+    {
+        if (listed is null)
+        {
+            return null;
+        }
+
+        var isUndo = listed.Progress.UndoesId.Length > 0;
+        return new Swap(isUndo ? null : listed.Snapshot.Time.ToDateTimeOffset(), begin, end);
+    }
+
+    private void Apply(Swap swap, Store store, HashSet<long> stored)
+    {
+        var owed = store.Ledger.Owed().Count;
+        store.Ledger.Apply(swap, stored);
+        var content = swap.BackupTime is null ? "the former content" : $"the backup of {swap.BackupTime:u}";
+        history.Note($"{content} is in place: {store.Ledger.Owed().Count} {store.Items} are owed instead of {owed}");
+    }
 
     private bool IsNewSuccess(VolumeRestore row) =>
         row.Progress.Content == RestoreContent.Restored && !_knownRestores.Contains(row.Progress.GroupId);
 
-    private Swap? PrintedSince(DateTimeOffset begin)
+    private Swap? PrintedSince(DateTimeOffset begin, string volume)
     {
         foreach (var (output, end) in @operator.Transcript.Where(command => command.End >= begin))
         {
-            if (Announcement().Match(output) is { Success: true } match)
+            var match = Announcement().Matches(output).FirstOrDefault(each => each.Groups["volume"].Value == volume);
+            if (match is not null)
             {
                 var time = match.Groups["time"];
                 return new Swap(

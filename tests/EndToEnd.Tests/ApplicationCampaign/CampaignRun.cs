@@ -9,7 +9,8 @@ internal sealed class CampaignRun : IDisposable
 {
     private readonly TestLab _lab;
     private readonly History _history;
-    private readonly Ledger _ledger = new();
+    private readonly Store[] _stores;
+    private readonly Ledger _ledger;
     private readonly Site _site;
     private readonly WriterWatch _writers;
     private readonly Operator _operator;
@@ -22,15 +23,18 @@ internal sealed class CampaignRun : IDisposable
     {
         _lab = lab;
         _history = history;
-        _site = new Site(lab, _ledger, history);
+        var orders = Store.Orders(lab, history);
+        _stores = [orders, Store.Uploads(lab, history)];
+        _site = orders.Site;
+        _ledger = orders.Ledger;
         _writers = new WriterWatch(lab, history);
         _operator = new Operator(lab, history);
         _releases = new Releases(lab.Client, _operator, history);
         _machines = new Machines(lab, _operator, history);
         _nemesis = new Nemesis(lab, history);
-        Backups = new Backups(lab, _operator, _site, _ledger, history);
-        BackupCheck = new BackupCheck(lab, _operator, _ledger, history);
-        Checks = new Checks(lab, _site, _ledger, _writers, history);
+        Backups = new Backups(lab, _operator, _stores, history);
+        BackupCheck = new BackupCheck(lab, _operator, _stores, history);
+        Checks = new Checks(lab, _site, _stores, _writers, history);
         Team = lab.Hosts.Count > lab.Managers.Count ? new Team(lab, _operator, _site, _ledger, history) : null;
     }
 
@@ -86,8 +90,12 @@ internal sealed class CampaignRun : IDisposable
         Assert.True(await _releases.ReleaseAsync(CommandKind.Release), "the first release failed");
 
         using var stop = new CancellationTokenSource();
-        var background = _lab.Managers.Select(host => _site.KeepWritingAsync(host, stop.Token)).ToList();
-        background.Add(_writers.RunAsync(stop.Token));
+        List<Task> background = [_writers.RunAsync(stop.Token)];
+        foreach (var store in _stores)
+        {
+            background.AddRange(_lab.Managers.Select(host => store.Site.KeepWritingAsync(host, stop.Token)));
+        }
+
         try
         {
             if (await Checks.SiteReturnsAsync())
@@ -108,7 +116,10 @@ internal sealed class CampaignRun : IDisposable
             await Task.WhenAll(background);
         }
 
-        _history.Note($"{_ledger.Count} of {_site.Attempts} writes were acknowledged");
+        foreach (var store in _stores)
+        {
+            _history.Note($"{store.Ledger.Count} of {store.Site.Attempts} {store.Items} were acknowledged");
+        }
     }
 
     /// <returns>False if the site did not return.</returns>
@@ -146,7 +157,7 @@ internal sealed class CampaignRun : IDisposable
         return database!;
     }
 
-    public void Dispose() => _site.Dispose();
+    public void Dispose() => Array.ForEach(_stores, store => store.Site.Dispose());
 
     private async Task<bool> RunAndCheckAsync(Step step)
     {
@@ -176,7 +187,12 @@ internal sealed class CampaignRun : IDisposable
             return false;
         }
 
-        await Backups.NoteSwapAsync(begin);
+        var swaps = await Backups.NoteSwapsAsync(begin);
+        if (step.MustRestore && swaps < _stores.Length)
+        {
+            _history.Violation($"a restore without a fault has restored {swaps} of {_stores.Length} volumes");
+        }
+
         await _releases.ReadHistoryAsync();
         if (_releases.Served is { } served)
         {
@@ -228,6 +244,9 @@ internal sealed class CampaignRun : IDisposable
             case CommandKind.LoseAgent:
                 await LoseAgentAsync(target);
                 return false;
+            case CommandKind.LoseQuorum:
+                await new LostQuorum(_lab, target, _operator, _history).RunAsync();
+                return false;
             default:
                 return false;
         }
@@ -235,11 +254,11 @@ internal sealed class CampaignRun : IDisposable
 
     private async Task LoseAgentAsync(Host host)
     {
-        _site.Avoided = host;
+        Array.ForEach(_stores, store => store.Site.Avoided = host);
         _writers.Abandoned = host;
         await new LostAgent(_lab, host, _operator, _site, _history).RunAsync();
         await _machines.LoseAsync(host);
-        _site.Avoided = null;
+        Array.ForEach(_stores, store => store.Site.Avoided = null);
         _writers.Abandoned = null;
     }
 

@@ -3,7 +3,7 @@ using SwarmOrleans.Lab.Hosts;
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
 /// <summary>What must hold once the faults have ended, as the site, the engines and swarmctl's output show it.</summary>
-internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch writers, History history)
+internal sealed class Checks(TestLab lab, Site site, Store[] stores, WriterWatch writers, History history)
 {
     // Enough to meet both replicas.
     private const int RequestsPerProxy = 4;
@@ -11,14 +11,14 @@ internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch 
     // In seconds: how long the operator waits before each look at status.
     private const int RemedyDelay = 20;
 
-    private readonly HashSet<long> _lost = [];
+    private readonly HashSet<(Store Store, long Number)> _lost = [];
 
     /// <summary>The site takes writes through every host, and the volume has one writer.</summary>
     public Task<bool> SiteReturnsAsync() => history.ExpectAsync("the site returns by itself", async () =>
     {
         foreach (var host in lab.Managers)
         {
-            await site.WriteAsync(host);
+            await WriteToAllAsync(host);
         }
 
         writers.FindDatabase();
@@ -34,7 +34,7 @@ internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch 
             try
             {
                 var survivor = lab.Hosts.First(host => host.IsOn);
-                await Wait.UntilAsync("the site answers", async () => await site.WriteAsync(survivor) > 0, RemedyDelay);
+                await Wait.UntilAsync("the site answers", () => WriteToAllAsync(survivor), RemedyDelay);
                 return true;
             }
             catch (LabException)
@@ -45,14 +45,18 @@ internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch 
         });
     }
 
-    public Task NoRowIsLostAsync() => history.ExpectAsync("the orders can be read", async () =>
+    public Task NoRowIsLostAsync() => history.ExpectAsync("the orders and uploads can be read", async () =>
     {
-        var owed = ledger.Owed();
-        var stored = await site.ReadAsync("orders");
-        var lost = owed.Where(order => !stored.Contains(order) && _lost.Add(order)).ToList();
-        if (lost.Count > 0)
+        foreach (var store in stores)
         {
-            history.Violation($"{lost.Count} acknowledged orders are lost: {string.Join(' ', lost.Take(20))}");
+            var owed = store.Ledger.Owed();
+            var stored = await store.ReadAsync();
+            var lost = owed.Where(number => !stored.Contains(number) && _lost.Add((store, number))).ToList();
+            if (lost.Count > 0)
+            {
+                var numbers = string.Join(' ', lost.Take(20));
+                history.Violation($"{lost.Count} acknowledged {store.Items} are lost: {numbers}");
+            }
         }
 
         return true;
@@ -114,6 +118,16 @@ internal sealed class Checks(TestLab lab, Site site, Ledger ledger, WriterWatch 
     {
         const string Format = """{{.Label "com.docker.swarm.task.id"}} {{.Names}} {{.Status}} {{.Command}}""";
         return (await host.Engine.DockerAsync(["ps", "--no-trunc", "--format", Format, .. flags])).Lines();
+    }
+
+    private async Task<bool> WriteToAllAsync(Host proxy)
+    {
+        foreach (var store in stores)
+        {
+            await store.Site.WriteAsync(proxy);
+        }
+
+        return true;
     }
 
     private async Task RequireReleaseAsync(int release)

@@ -29,6 +29,11 @@ public sealed class PlantedFaultTests : LabTest
                 await Swarm.CtlAsync("exec", "shop_db", "--", "psql", "-c", "delete from orders where id < 20");
                 await campaign.RunStepAsync(Calm);
             });
+            await PlantAsync("acknowledged uploads are lost", async () =>
+            {
+                await Swarm.CtlAsync("exec", "shop_files", "--", "sh", "-c", "rm /uploads/*.txt");
+                await campaign.RunStepAsync(Calm);
+            });
             await PlantAsync("orders from before its time", async () =>
             {
                 await campaign.RunStepAsync(Schedule.Parse("Backup").Single());

@@ -3,12 +3,14 @@ using SwarmOrleans.Lab.Hosts;
 
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
-/// <summary>The application's source: a routed web service, a migration, PostgreSQL and a scheduled job.</summary>
+/// <summary>The application's source: routed services, a migration, PostgreSQL, uploads and a job.</summary>
 internal static class Project
 {
     public const string Name = "shop";
     public const string Volume = "shop_data";
     public const string Domain = "shop.test";
+    public const string UploadsVolume = "shop_uploads";
+    public const string UploadsDomain = "files.shop.test";
 
     /// <summary>What a server answers with if its migration has failed. No such server may start.</summary>
     public const int UnmigratedRelease = -1;
@@ -75,8 +77,37 @@ internal static class Project
               interval: 3s
               start_period: 5m
 
+          files:
+            image: base
+            restart: unless-stopped
+            init: true
+            command: httpd -f -p 0.0.0.0:80 -h /www
+            configs: [{source: upload, target: /www/cgi-bin/app, mode: 0755}]
+            volumes: ["uploads:/uploads"]
+            deploy:
+              placement: {constraints: [node.hostname != h3]}
+              labels:
+                swarmorleans.route: files.shop.test:80,plain-http
+
+        configs:
+          upload: {file: ./upload}
+
         volumes:
           data:
+          uploads:
+        """;
+
+    // Answers as the application does, and only after the file and its name are on the disk.
+    private const string Upload = """
+        #!/bin/sh
+        if [ "$REQUEST_METHOD" = POST ]; then
+          file=/uploads/$QUERY_STRING
+          echo "$QUERY_STRING" > "$file.new" && sync "$file.new" && mv "$file.new" "$file.txt" && sync /uploads &&
+            numbers=$QUERY_STRING
+        else
+          numbers=$(find /uploads -name '*.txt' -exec cat {} +)
+        fi || exec printf 'Status: 500 Internal Server Error\r\n\r\n'
+        printf 'Content-Type: text/plain\r\n\r\n1\n%s\n' "$numbers"
         """;
 
     private const string Dockerfile = """
@@ -124,6 +155,7 @@ internal static class Project
             .Replace("RELEASE", $"{release}", StringComparison.Ordinal)
             .Replace("MIGRATIONS", failsToMigrate ? "misspelt" : "migrations", StringComparison.Ordinal);
         await client.WriteAsync($"{Name}/compose.yaml", compose);
+        await client.WriteAsync($"{Name}/upload", Upload);
         var crash = kind == CommandKind.FailingRelease ? "\nCMD [\"false\"]" : "";
         await client.WriteAsync($"{Name}/Dockerfile", Dockerfile + crash);
         var app = App.Replace("RELEASE", $"{(failsToMigrate ? UnmigratedRelease : release)}", StringComparison.Ordinal);

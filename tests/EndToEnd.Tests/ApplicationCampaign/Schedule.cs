@@ -4,13 +4,13 @@ namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 internal static class Schedule
 {
     /// <summary>That many steps of <see cref="WithLongFaults"/> include all its fixed commands.</summary>
-    public const int RequiredSteps = 5;
+    public const int RequiredSteps = 9;
 
     private const string LongSuffix = ":long";
     private const int StepsPerLongFault = 6;
 
     private static readonly CommandKind[] FixedCommands =
-        [CommandKind.LoseAgent, CommandKind.ReleaseWithErrors, CommandKind.Retire];
+        [CommandKind.LoseAgent, CommandKind.ReleaseWithErrors, CommandKind.Retire, CommandKind.LoseQuorum];
 
     private static readonly TimeSpan LongDuration = TimeSpan.FromSeconds(150);
     private static readonly TimeSpan NamedFaultDelay = TimeSpan.FromSeconds(5);
@@ -111,10 +111,19 @@ internal static class Schedule
         var faulty = From(seed).Skip(StepsPerLongFault).First(step => step.Fault != FaultKind.None);
         CommandKind[] commands = [.. FixedCommands];
         new Random(seed).Shuffle(commands);
-        foreach (var command in commands)
+        foreach (var (index, command) in commands.Index())
         {
+            if (index == seed % commands.Length)
+            {
+                yield return calm with { Command = CommandKind.Backup };
+                yield return calm with { Command = CommandKind.Restore, MustRestore = true };
+                yield return calm with { Command = CommandKind.Restore, MustRestore = true };
+            }
+
+            // With an odd seed, the database is on one of the two managers that fail.
+            var host = command == CommandKind.LoseQuorum ? seed % 2 : 0;
             var step = command == CommandKind.Retire ? faulty : calm;
-            yield return step with { Command = command, CommandHost = 0 };
+            yield return step with { Command = command, CommandHost = host };
         }
     }
 

@@ -4,7 +4,7 @@ using SwarmOrleans.Lab.Hosts;
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
 /// <summary>The application's client. It records every write that was acknowledged.</summary>
-internal sealed class Site(TestLab lab, Ledger ledger, History history) : IDisposable
+internal sealed class Site(TestLab lab, string domain, Ledger ledger, History history) : IDisposable
 {
     private static readonly TimeSpan WritePause = TimeSpan.FromMilliseconds(750);
 
@@ -70,7 +70,7 @@ internal sealed class Site(TestLab lab, Ledger ledger, History history) : IDispo
     private async Task<long[]> SendAsync(HttpMethod method, Host proxy, string query, CancellationToken stop)
     {
         using var request = new HttpRequestMessage(method, $"http://{proxy.Address}/cgi-bin/app?{query}");
-        request.Headers.Host = Project.Domain;
+        request.Headers.Host = domain;
         using var response = await _http.SendAsync(request, stop);
         var body = await response.Content.ReadAsStringAsync(stop);
         if (!response.IsSuccessStatusCode || body.Length == 0)

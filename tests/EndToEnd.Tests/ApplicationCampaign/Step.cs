@@ -31,6 +31,9 @@ internal enum CommandKind
 
     /// <summary>A host is retired, and an empty one joins in its place.</summary>
     Retire,
+
+    /// <summary>The other two managers fail, and return after this one was forced to go on alone.</summary>
+    LoseQuorum,
 }
 
 internal enum FaultKind
@@ -69,6 +72,9 @@ internal sealed record Step
     public required bool LastsUntilDown { get; init; }
 
     public required TimeSpan FaultDuration { get; init; }
+
+    /// <summary>Whether the step fails unless every volume is restored.</summary>
+    public bool MustRestore { get; init; }
 
     /// <summary>Whether the fault lasts long enough for an outage of two minutes.</summary>
     public bool IsLong => FaultDuration > TimeSpan.FromMinutes(2);
