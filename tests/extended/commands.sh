@@ -148,7 +148,10 @@ email() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -class '*
 node_paths() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.NodePathTests'; }
 lost_agent() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.LostAgentTests'; }
 job_upgrade() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.JobUpgradeTests'; }
-upgrade() { OLD=$1/Node/release/swarmd NEW=$PWD/$bin/Node/release/swarmd tests/upgrade.sh; }
+upgrade() {
+  local new=${BUILT:-$PWD/$bin}
+  OLD=$1/Node/release/swarmd NEW=$new/Node/release/swarmd SWARMCTL=$new/Cli/release/swarmctl tests/upgrade.sh
+}
 earlier_tests() {
   local run=(tests/earlier-tests.sh "$last_release" "$bin"/EndToEnd.Tests/release/EndToEnd.Tests -failSkips)
   "${run[@]}" -trait- Tier=Extended -class- '*.FootprintTests' || return
