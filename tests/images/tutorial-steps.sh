@@ -40,9 +40,25 @@ follow() {
   on_laptop bash -exo pipefail -c "$text" 2>&1 | tee -a "$lab/terminal.log"
 }
 
-followed_all() {
+shows_last() { is "$1" "$(tail -n 1 "$lab/terminal.log")" "$2"; }
+
+follow_to_the_first_page() {
   local commands
-  is "every block was run" "$(grep -c '^```sh$' "$page")" $block
-  commands=$(awk '/^```/ { inside = $0 == "```sh"; next } inside' "$page" | grep -vc '^#')
-  is "the page has $commands commands" $((commands <= 12)) 1
+  follow
+  shows_last "the page is there" '<h1>Hello from your swarm</h1>'
+  commands=$(awk '/^## 2/ { exit } /^```/ { inside = $0 == "```sh"; next } inside' "$page" | grep -vc '^#')
+  is "it took $commands commands" $((commands <= 5)) 1
+}
+
+follow_to_the_restore() {
+  follow
+  follow
+  until_true 120 "the certificate is there" on_laptop curl -fsS https://counter.example.com/health
+  follow
+  shows_last "the visit was counted" 'visit 1'
+  until_true 60 "the S3 server answers" on "$user" curl -s "http://$at:8333/status"
+  follow
+  is "the database has a backup" "$(swarm backup ls | shown)" '*counter_db*'
+  follow
+  shows_last "the table is back" 'visit 3'
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Forms a swarm by the manual steps on the test hosts of ../networks/hosts.sh, which have no systemd, and then follows
-# docs/getting-started/tutorial.md word for word from its third block. As root.
+# docs/getting-started/tutorial.md word for word from its first deployment to its restore. As root.
 # Stand-ins: apt and systemctl, the images that come from a registry, and Pebble as the ACME CA. ssh and sshd are real.
 # The S3 server is SeaweedFS. At the end, all three machines are destroyed, and the site is recovered from the backup.
 # PROGRAMS names a folder with the package's swarmd and swarmctl; CORES and MEMORY limit the three machines.
@@ -108,16 +108,9 @@ until_true 60 "three managers" managers 3
 on_laptop swarmctl context create prod ssh://root@m1 --use
 
 block=2
-follow; follow
-until_true 60 "the certificate is there" on "$user" curl -fsS https://counter.example.com/health
-follow
-is "the visit was counted" "$(tail -n 1 "$lab/terminal.log")" "visit 1"
+follow_to_the_first_page
 echo hunter2 | swarm secret create token > /dev/null
-until_true 60 "the S3 server answers" on "$user" curl -s "http://$at:8333/status"
-follow
-follow
-is "the table is back" "$(tail -n 1 "$lab/terminal.log")" "visit 3"
-followed_all
+follow_to_the_restore
 
 began=$SECONDS
 echo '// The second release.' >> "$lab/checkout/examples/counter/server.js"

@@ -25,6 +25,14 @@ hold_dpkg_lock() { # HOST
   until_true 30 "dpkg is locked on $(name_of "$1")" prints 'Could not get lock' run_on "$1" apt-get check
 }
 
+point_domain_at() { # HOST...
+  local host records=()
+  for host in 0 1 2 3 "$user"; do records+=("--host-record=$(name_of "$host"),$(address "$host")"); done
+  for host; do records+=("--host-record=counter.example.com,$(address "$host")"); done
+  name_server "$at" "${records[@]}"
+}
+
+give_images() { rm -rf "$lab/visits-image"; import_images "$@"; }
 docker_process() { run_on "$1" systemctl show --property MainPID docker; }
 
 trap 'remove_machines $?' EXIT
@@ -43,7 +51,7 @@ echo "  Debian $(run_on 1 cat /etc/debian_version), Docker $(engine 1 version -f
 
 echo '== install'
 is "the laptop has no .NET" "$(run_on "$user" find /opt /usr -name dotnet)" ''
-on_laptop sh -ec "curl -fsSL $release_url/examples.tar.gz | tar -xz; curl -fsSLO $release_url/install.sh"
+on_laptop curl -fsSLO "$release_url/install.sh"
 follow
 
 echo '== bad downloads'
@@ -63,35 +71,34 @@ before=$(installations 0 1 2)
 is "changes no machine" "$(diff <(echo "$before") <(installations 0 1 2))" ''
 is "saves no context" "$(on_laptop swarmctl context ls)" '!(*prod*)'
 
-echo '== create'
-docker_before=$(docker_process 1)
-hold_dpkg_lock 2
+echo '== one server'
 began=$SECONDS
 follow
 echo "  it took $((SECONDS - began)) s"
+is_one_swarm 1 1
+give_images 0 "$user"
+follow_to_the_first_page
+
+echo '== HTTPS, backups and a restore'
+point_domain_at 0
+swarm ingress enable --acme-directory "https://$at:14000/dir" --acme-ca pebble.pem > /dev/null
+swarm ingress disable > /dev/null
+follow_to_the_restore
+
+echo '== three servers'
+give_images 1
+docker_before=$(docker_process 1)
+hold_dpkg_lock 2
+follow
 is_one_swarm 3
 is "m3 has waited for dpkg" "$(cat "$lab/terminal.log")" '*m3: *lock of dpkg*'
 is "no node lacks anything" "$(swarm node ls)" '!(*Nodes without*)'
 is "m2 has kept its running Docker" "$(docker_process 1)" "$docker_before"
-
-echo '== deploy'
-swarm ingress enable --acme-directory "https://$at:14000/dir" --acme-ca pebble.pem > /dev/null
-swarm ingress disable > /dev/null
-import_images 0 1 2 "$user"
-follow
-follow
-until_true 120 "the certificate is there" on_laptop curl -fsS https://counter.example.com/health
-follow
-is "the visit was counted" "$(tail -n 1 "$lab/terminal.log")" "visit 1"
 is "traffic is encrypted" "$(swarm cluster inspect default --output json | jq .trafficEncryption.enabled)" true
-
-echo '== back up'
-until_true 60 "the S3 server answers" on "$user" curl -s "http://$at:8333/status"
+give_images 2
+point_domain_at 0 1 2
 follow
-is "the database has a backup" "$(swarm backup ls | shown)" '*counter_db*'
-follow
-is "the table is back" "$(tail -n 1 "$lab/terminal.log")" "visit 3"
-followed_all
+is "a loss would cost a second" "$(tail -n 20 "$lab/terminal.log")" '*m1 *counter_db *about a second*'
 shows_no_secret
 
 echo '== another machine'
@@ -99,13 +106,18 @@ boot 3 docker
 before=$(installations 3)
 refuses_damaged "$lab"/release/*_amd64.deb ctl node add admin@m4 --package "$release_url"
 is "changes nothing" "$(diff <(echo "$before") <(installations 3))" ''
+give_images 3
 ctl node add admin@m4 --package "$release_url"
 is_one_swarm 4
+ctl context create by-hand ssh://admin@m{1,2,3}
 
 echo '== m1 is dead'
-ctl context create by-hand ssh://admin@m{1,2,3}
+follow
 power_off 0
-until_true 120 "the others have noticed" prints ' m1 .* UNREACHABLE' run_on 1 swarmctl node ls
+point_domain_at 1 2
+follow
+shows_last "no visit is lost" 'visit 5'
+is "every block was run" "$(grep -c '^```sh$' "$page")" $block
 for context in prod by-hand; do
   ctl context use $context
   began=$SECONDS

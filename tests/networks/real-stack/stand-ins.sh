@@ -12,6 +12,7 @@ import_images() {
   for name in cat env grep mv sed sleep stat wget; do ln -s busybox "$root/bin/$name"; done
   for name in initdb pg_dumpall pg_isready postgres psql; do ln -s "/usr/lib/postgresql/15/bin/$name" "$root/bin/$name"; done
   install -d -o 999 -g 999 -m 700 "$root/var/lib/postgresql/data"
+  echo 'user root; events {} http { server { root /usr/share/nginx/html; } }' > "$root/etc/nginx/nginx.conf"
   cat > "$root/app/pg.sh" <<'IMAGE'
 export PGDATA=/var/lib/postgresql/data
 if [ ! -e $PGDATA/PG_VERSION ]; then
