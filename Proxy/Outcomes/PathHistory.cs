@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using Kind = SwarmOrleans.Contracts.RequestGroup.Types.Kind;
 using Outcome = SwarmOrleans.Contracts.RequestGroup.Types.Outcome;
+using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace SwarmOrleans.Proxy;
 
@@ -49,6 +50,7 @@ internal sealed class PathHistory(RequestKey first)
         }
 
         var group = Count(groups, request.Key, outcome, now);
+        group.IsGatewayError = outcome == Outcome.Unavailable && request.Status != Status503ServiceUnavailable;
         group.WaitMilliseconds = Math.Max(group.WaitMilliseconds, (long)request.Elapsed.TotalMilliseconds);
     }
 
@@ -88,6 +90,7 @@ internal sealed class PathHistory(RequestKey first)
             AgeMilliseconds = (long)(now - group.At).TotalMilliseconds,
             WaitMilliseconds = group.WaitMilliseconds,
             WasEverAnswered = Works,
+            IsGatewayError = group.IsGatewayError,
         });
 
     private static Group Count(List<Group> groups, RequestKey key, Outcome outcome, TimeSpan now)
@@ -161,6 +164,8 @@ internal sealed class PathHistory(RequestKey first)
         public TimeSpan At { get; set; }
 
         public long WaitMilliseconds { get; set; }
+
+        public bool IsGatewayError { get; set; }
 
         public bool IsAnswer => Outcome is Outcome.Answered or Outcome.AnsweredLate or Outcome.Redirected;
 

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Agent.Networks;
 
 /// <summary>
 /// The ports that have been published without a pause since an earlier release ran this node. That release took them
-/// from sshd too, and their services may depend on it (PRT-8).
+/// from sshd and from loopback listeners too, and their services may depend on it (PRT-8).
 /// </summary>
 internal sealed class InheritedPorts
 {

@@ -92,8 +92,12 @@ public sealed class ListenerMonitor
 
     private bool HasLost(HostListener listener) => listener.Kind == Kind.Ssh && IsInherited(listener.Port);
 
-    private bool IsExempt(HostListener listener) =>
-        ListenerKinds.IsOnLoopback(listener) || (listener.Kind != Kind.Other && !HasLost(listener));
+    private bool IsExempt(HostListener listener)
+    {
+        var isProtected = listener.Kind != Kind.Other && !HasLost(listener);
+        var wasTakenBefore = !listener.IsUdp && IsInherited(listener.Port);
+        return isProtected || (ListenerKinds.IsOnLoopback(listener) && !wasTakenBefore);
+    }
 
     private IEnumerable<HostListener> ListDeclared()
     {

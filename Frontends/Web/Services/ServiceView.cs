@@ -26,6 +26,9 @@ public sealed class ServiceView
     /// <summary>Data that its tasks have left behind.</summary>
     public required IReadOnlyList<string> VolumeWarnings { get; init; }
 
+    /// <summary>A kept release has filled in variables of the project, so a label can hold the value of one.</summary>
+    public required bool UsesVariables { get; init; }
+
     public Service Service => Summary.Service;
 
     /// <summary>Null when there is no such service.</summary>
@@ -44,6 +47,9 @@ public sealed class ServiceView
             Summary = ServiceSummary.Of(service, view),
             Explanation = ServiceExplainer.Explain(service, ExplainInputs.Of(view, now)),
             Tasks = list,
+            UsesVariables = view.ReleasesOf(ServiceSummary.StackOf(service))
+                .SelectMany(release => release.VariableOrigins)
+                .Any(origin => origin.Service == service.Spec.Annotations.Name),
             VolumeWarnings = [.. LocalVolumeQueries.LeftBehindBy(view, service)],
             Revisions = [.. (progress?.Revisions ?? []).Reverse()],
             Update = progress?.Update is { Done: false } run ? (run.Slots.Count(s => s.SettledAt is not null), (int)run.Total) : (0, 0),

@@ -107,6 +107,18 @@ public sealed class ListenerMonitorTests : IHostSockets
     }
 
     [Fact]
+    public async Task LoopbackListener_KeepsItsTraffic_ExceptOnAnInheritedPort()
+    {
+        var monitor = new ListenerMonitor(this, TimeProvider.System) { IsInherited = port => port == 5432 };
+        Open("127.0.0.1:5432", "postgres");
+        Open("127.0.0.1:6379", "redis-server");
+
+        await monitor.ScanAsync([], TestContext.Current.CancellationToken);
+
+        Assert.Equal(6379u, Assert.Single(monitor.ListExempt()).Port);
+    }
+
+    [Fact]
     public async Task Report_IsBounded_AndKeepsTheProtectedListeners()
     {
         for (var port = 1000; port < 2000; port++)

@@ -114,7 +114,7 @@ public sealed partial class ConsoleTests(ConsoleSwarm console) : IClassFixture<C
         await ActAsync(visit, () => visit.FollowAsync("Roll back…"), "Roll shop back", "ana at the web console: roll shop back: done");
         await ActAsync(visit, () => visit.FollowAsync("Restart…"), "3 tasks would start, 3 stop, 0 stay", "ana at the web console: restart the tasks of shop: done");
         await visit.FollowAsync("Settings");
-        await ActAsync(visit, () => visit.FollowAsync("Remove shop…"), "0 tasks would start, 3 stop, 0 stay", "Nodes");
+        await ActAsync(visit, () => visit.FollowAsync("Remove…"), "0 tasks would start, 3 stop, 0 stay", "Nodes");
         await visit.HidesAsync("shop");
 
         await visit.FollowAsync("m2");

@@ -10,10 +10,11 @@ public sealed class UnreachableServerTests
     private static readonly string Old = $"postgres:15@sha256:{new string('a', 64)}";
 
     [Theory]
-    [InlineData("postgres:15", true, true)]
-    [InlineData("postgres:15", false, false)]
-    [InlineData("postgres:15-trixie", true, false)]
-    public async Task Deployment_KeepsTheImage_ThatNobodyCanCompare(string tag, bool isAway, bool isKept)
+    [InlineData("postgres:15", 1, true, true)]
+    [InlineData("postgres:15", 1, false, false)]
+    [InlineData("postgres:15", 2, true, false)]
+    [InlineData("postgres:15-trixie", 1, true, false)]
+    public async Task Deployment_KeepsTheImage_ThatNobodyCanCompare(string tag, int replicas, bool isAway, bool isKept)
     {
         var world = new ClaimWorld();
         var deployments = new StackDeployments(world.Store, new RandomIdSource(new Random(2)), TimeProvider.System);
@@ -21,7 +22,7 @@ public sealed class UnreachableServerTests
         await world.SettleAsync();
         if (isAway)
         {
-            await world.SetNodeAsync(world.NodesOf("shop_db"), NodeStatus.Types.State.Down);
+            await world.SetNodeAsync(world.NodesOf("shop_db")[..1], NodeStatus.Types.State.Down);
         }
 
         var moved = $"{tag}@sha256:{new string('b', 64)}";
@@ -35,6 +36,8 @@ public sealed class UnreachableServerTests
             var spec = ClaimWorld.Spec("shop_db", "data", affinity: VolumeAffinity.Require);
             spec.Annotations.Labels["com.docker.stack.namespace"] = "shop";
             spec.Task.Container.Image = image;
+            spec.Replicated.Replicas = (ulong)replicas;
+            spec.Task.Container.Mounts[0].Source = "data-{{.Task.Slot}}";
             var request = new DeployStackRequest { Name = "shop", Services = { spec } };
             return deployments.ReleaseAsync(request, TestContext.Current.CancellationToken);
         }

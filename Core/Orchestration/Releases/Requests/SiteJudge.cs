@@ -130,6 +130,7 @@ internal sealed class SiteJudge
         var hasData = _tasks.Exists(SlowStartMarks.HasData);
         return others.Down is not null
             || (hasData && !_verdict.IsUnchanged)
+            || failing.AsksForTime
             || (failing.MayBeStarting && (hasData || mayWaitForStart));
     }
 
@@ -173,6 +174,7 @@ internal sealed class SiteJudge
             // A proxy has forgotten them.
             failing.HasEnoughRequests = true;
             failing.MayBeStarting = _verdict.MayBeStarting;
+            failing.AsksForTime = _verdict.AsksForTime;
             failing.Reason = _verdict.Reason;
             return failing;
         }
@@ -183,9 +185,12 @@ internal sealed class SiteJudge
         var what = Mostly(errors, Outcome.Unanswered) ? "stayed unanswered" : "failed";
         failing.HasEnoughRequests = _requests.HasEnoughErrors;
         failing.MayBeStarting = !Mostly(causes, Outcome.Failed);
+        failing.AsksForTime = 2 * causes.Where(IsStatus503).Requests() > causes.Requests();
         failing.Reason = $"{pages.Failing.Count} of {pages.Count} pages that worked are down: {errors.Requests()} of "
             + $"the last {latest.Requests()} requests to {(_verdict.IsUnchanged ? "it" : "its new tasks")} have {what}";
         return failing;
+
+        static bool IsStatus503(RequestGroup group) => group is { Outcome: Outcome.Unavailable, IsGatewayError: false };
 
         static bool Mostly(List<RequestGroup> groups, Outcome outcome) =>
             2 * groups.Where(group => group.Outcome == outcome).Requests() > groups.Requests();

@@ -153,6 +153,7 @@ internal sealed class SiteRequests
                 Path = path,
                 Count = 1,
                 Outcome = verdict.MayBeStarting ? Outcome.Unavailable : Outcome.Failed,
+                IsGatewayError = verdict.MayBeStarting && !verdict.AsksForTime,
                 AgeMilliseconds = (long)(now - since).TotalMilliseconds,
             }),
         ];

@@ -54,6 +54,19 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     }
 
     [Theory]
+    [InlineData(503, Outcome.Succeeded)]
+    [InlineData(502, Outcome.RolledBack)]
+    [InlineData(Visitors.Closes, Outcome.RolledBack)]
+    public async Task WithoutDataOrAnOldTask_OnlyStatus503GetsTheDeadline(int answer, Outcome outcome)
+    {
+        Visitors.Answer = visit => visit.IsNew && visit.Age < 200 ? answer : 200;
+
+        var release = await UpdateAsync(Label(RequestVerdicts.StandbyLabel, "false"));
+
+        Assert.Equal(outcome, release.Outcome);
+    }
+
+    [Theory]
     [InlineData(500, Outcome.RolledBack)]
     [InlineData(200, Outcome.Succeeded)]
     public async Task VersionUnderANewHostName_IsJudged(int answer, Outcome outcome)

@@ -47,15 +47,23 @@ public sealed class ServicePageTests : ConsoleWorld
         Assert.DoesNotContain("hunter2", page, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Label_IsNamed_WithoutItsValue()
+    [Theory]
+    [InlineData("web", false)]
+    [InlineData("other", true)]
+    public async Task Label_ShowsItsValue_UnlessThatMayBeAVariables(string userOfVariables, bool isShown)
     {
-        var web = await World.CreateServiceAsync("web", spec => spec.Annotations.Labels["widget.<key>"] = "hunter2");
+        var web = await World.CreateServiceAsync("web", spec =>
+        {
+            spec.Annotations.Labels["com.docker.stack.namespace"] = "shop";
+            spec.Annotations.Labels["widget.<key>"] = "hunter2";
+        });
+        var origin = new VariableOrigin { Service = userOfVariables, Source = VariableOrigin.Types.Source.Stored };
+        await World.CreateAsync(new Release { Id = "r1", Stack = "shop", Number = 1, VariableOrigins = { origin } });
 
         var page = await PageAsync((await LogInAsync()).Browser, $"/services/{web.Id}?tab=settings");
 
         Assert.Contains(">widget.&lt;key&gt;<", page, StringComparison.Ordinal);
-        Assert.DoesNotContain("hunter2", page, StringComparison.Ordinal);
+        Assert.Equal(isShown, page.Contains("hunter2", StringComparison.Ordinal));
     }
 
     [Fact]
