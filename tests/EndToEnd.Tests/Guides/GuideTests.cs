@@ -8,7 +8,7 @@ namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>
 /// Follows pages on a manager: saves each code block that starts with <c># FILE</c>, and runs the commands of each
-/// console block. The test's output is the transcript that the page shows.
+/// console block. The test's output is the transcript that the page shows, with m1 to m3 for the lab's h0 to h2.
 /// </summary>
 [Trait(Tier.Trait, Tier.Extended)]
 public sealed partial class GuideTests : LabTest
@@ -25,12 +25,23 @@ public sealed partial class GuideTests : LabTest
     [InlineData("docs/guides/routes.md")]
     [InlineData("docs/reference/deployments/secrets.md")]
     [InlineData("docs/reference/deployments/variables.md")]
-    [InlineData("docs/guides/volumes.md")]
     [InlineData("docs/operations/monitoring.md")]
     public async Task Commands_PrintWhatThePageShows(string page)
     {
         await StartAsync(Options, "curl", "docker-init");
         await FollowAsync(page);
+    }
+
+    [Fact]
+    public async Task Volume_MovesAsItsPageShows()
+    {
+        await StartAsync(Options, "curl", "docker-init");
+
+        // The page moves the volume to this node, so the scheduler must prefer another.
+        await Swarm.CtlAsync(
+            "service", "create", "--name", "load", "--constraint", $"node.hostname=={Hosts[2]}", "--init",
+            "--detach=false", "busybox", "sleep", "600");
+        await FollowAsync("docs/guides/volumes.md");
     }
 
     [Fact]
@@ -51,9 +62,13 @@ public sealed partial class GuideTests : LabTest
     [GeneratedRegex(@"^```(?<language>\w*)\n(?<text>(?:# (?<file>\S+)\n)?(?:.*\n)*?)```$", RegexOptions.Multiline)]
     private static partial Regex CodeBlock();
 
+    [GeneratedRegex(@"\bm[1-3]\b")]
+    private static partial Regex ManualsMachine();
+
     private async Task FollowAsync(string page)
     {
         var text = await File.ReadAllTextAsync(Path.Combine(BuiltPrograms.Repository, page));
+        text = ManualsMachine().Replace(text, match => Hosts[match.Value[1] - '1'].Name);
         Assert.Contains("```console\n$ ", text, StringComparison.Ordinal);
         await Hosts[0].ShellAsync("mkdir shop");
         var differences = new StringBuilder();
