@@ -37,7 +37,8 @@ public sealed partial class ReadmePictureTests : LabTest
             Images = [CounterProject.NodeImage, CounterProject.PostgresImage],
             SwarmdFlags = ["--listen-web", $"127.0.0.1:{Port}"],
         };
-        await StartAsync(options, "curl", "node", "openssl", "pebble", "restic", "tmux");
+        await StartAsync(options, "curl", "node", "openssl", "pebble", "restic", "tmux", Buildx.Program);
+        await Buildx.InstallAsync(Hosts[0]);
         var pebble = await Pebble.StartAsync(Lab, TimeSpan.FromDays(90));
         await Lab.Dns.AddAsync(Domain, Hosts[0]);
         await Hosts[0].ShellAsync($"swarmctl ingress enable {pebble.Flags}");
@@ -67,6 +68,8 @@ public sealed partial class ReadmePictureTests : LabTest
     {
         var host = Hosts[0];
         await host.RunAsync("cp", "-r", Path.Combine(BuiltPrograms.Repository, "examples", "counter"), ".");
+        await host.WriteAsync(
+            "counter/compose.override.yaml", "services: {web: {deploy: {labels: {swarmorleans.ready: 3000/health}}}}");
         await host.ShellAsync($"""
             cd counter
             swarmctl compose env set DOMAIN={Domain} DB_PASSWORD=choose-one
