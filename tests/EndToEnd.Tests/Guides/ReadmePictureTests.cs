@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using PuppeteerSharp;
+using SwarmOrleans.Lab.Engines;
 using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;

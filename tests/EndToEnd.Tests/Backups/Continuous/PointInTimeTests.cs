@@ -18,7 +18,8 @@ public sealed class PointInTimeTests : ContinuousLabTest
         await SqlAsync("drop table n", "create table n (i int primary key)");
         await WriteAsync(7);
 
-        Assert.Contains("exactly the commits", await CtlAsync($"backup restore shop --before {before} <<< y"));
+        var restored = await CtlAsync($"backup restore shop --before {before} --only db <<< y");
+        Assert.Contains("exactly the commits", restored);
         await AssertRowsAsync(100);
 
         // These rows are only in a partial segment, and in no upload.
