@@ -154,7 +154,8 @@ upgrade() {
 }
 earlier_tests() {
   local run=(tests/earlier-tests.sh "$last_release" "$bin"/EndToEnd.Tests/release/EndToEnd.Tests -failSkips)
-  "${run[@]}" -trait- Tier=Extended -class- '*.FootprintTests' || return
+  # The excluded test expects its own release's version number.
+  "${run[@]}" -trait- Tier=Extended -class- '*.FootprintTests' -method- '*.Node_SaysWhatItLacks_*' || return
   # It looks for loaded assemblies, which the package's native program lacks.
   PROGRAMS='' TEST_SWARMD='' "${run[@]}" -class '*.FootprintTests'
 }
