@@ -8,8 +8,8 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Control.Stacks;
 
 /// <summary>
-/// Only a running PostgreSQL can tell whether a moved tag changes its C library (BAK-111). If all its nodes are away, it
-/// keeps its image, which its restore would otherwise replace unchecked. Pure.
+/// Only a running PostgreSQL can tell whether a moved tag changes its C library (BAK-111). If all its nodes are away,
+/// it keeps its image, which its restore would otherwise replace unchecked. Pure.
 /// </summary>
 internal static class UnreachableServers
 {
