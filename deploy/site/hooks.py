@@ -28,7 +28,7 @@ def add_pages_for_sources(pages: Path, page: Path) -> None:
     def redirect(link: re.Match[str]) -> str:
         target = link[2].rstrip("/")
         path = Path(os.path.relpath(page.parent / target, pages))
-        if path.suffix in (".md", ".png") or not (ROOT / path).exists():
+        if path.suffix in (".md", ".png", ".svg") or not (ROOT / path).exists():
             return link[0]
         added = pages / f"{path}.md"
         added.parent.mkdir(parents=True, exist_ok=True)
