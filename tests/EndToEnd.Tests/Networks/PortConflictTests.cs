@@ -20,7 +20,7 @@ public sealed class PortConflictTests(SharedLab shared) : SharedLabTest(shared)
 
             await Client.ShellAsync($"{Create} --publish 8093:80 --hostname container tiny");
 
-            await UntilServesAsync("http://h1:8093/cgi-bin/who", "container");
+            await Client.UntilPrintsAsync("curl -s h1:8093/cgi-bin/who", "^container");
             await Hosts[1].UntilPrintsAsync("curl -s 127.0.0.1:8093/who", "the host");
         }
         finally
