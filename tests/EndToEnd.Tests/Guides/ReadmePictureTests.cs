@@ -69,8 +69,6 @@ public sealed partial class ReadmePictureTests : LabTest
     {
         var host = Hosts[0];
         await host.RunAsync("cp", "-r", Path.Combine(BuiltPrograms.Repository, "examples", "counter"), ".");
-        await host.WriteAsync(
-            "counter/compose.override.yaml", "services: {web: {deploy: {labels: {swarmorleans.ready: 3000/health}}}}");
         await host.ShellAsync($"""
             cd counter
             swarmctl compose env set DOMAIN={Domain} DB_PASSWORD=choose-one
