@@ -32,7 +32,6 @@ point_domain_at() { # HOST...
   name_server "$at" "${records[@]}"
 }
 
-give_images() { rm -rf "$lab/visits-image"; import_images "$@"; }
 docker_process() { run_on "$1" systemctl show --property MainPID docker; }
 
 trap 'remove_machines $?' EXIT

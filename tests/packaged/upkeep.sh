@@ -93,7 +93,6 @@ check_traffic() {
 }
 
 leave_out() { mapfile -t members < <(printf '%s\n' "${members[@]}" | grep -vx "$1"); }
-give_images() { rm -rf "$lab/visits-image"; import_images "$@"; }
 
 set_up() {
   local host

@@ -34,3 +34,6 @@ IMAGES
     engine "$host" rm base
   done > /dev/null
 }
+
+# As import_images, but also after an earlier call.
+give_images() { rm -rf "$lab/visits-image"; import_images "$@"; }
