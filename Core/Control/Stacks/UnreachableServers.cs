@@ -8,8 +8,8 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Control.Stacks;
 
 /// <summary>
-/// Only a running PostgreSQL can tell whether a moved tag changes its C library (BAK-111). If all its nodes are away,
-/// it keeps its image, which its restore would otherwise replace unchecked. Pure.
+/// Only a running PostgreSQL can tell whether a moved tag changes its C library (BAK-111). If none runs while a node
+/// is away, it keeps its image, which a restore would otherwise replace unchecked. Pure.
 /// </summary>
 internal static class UnreachableServers
 {
@@ -32,7 +32,8 @@ internal static class UnreachableServers
         }
 
         var claims = view.LocalVolumes.ClaimsBy(stored.Spec.Annotations.Name);
-        if (claims.FirstOrDefault() is not { } away || claims.Any(claim => view.IsConnected(claim.NodeId)))
+        var canCompare = view.Tasks.OfService(stored.Id).Any(task => task.IsServing() && view.IsConnected(task.NodeId));
+        if (canCompare || claims.FirstOrDefault(claim => !view.IsConnected(claim.NodeId)) is not { } away)
         {
             return null;
         }

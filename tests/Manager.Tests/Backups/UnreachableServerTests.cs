@@ -13,8 +13,10 @@ public sealed class UnreachableServerTests
     [InlineData("postgres:15", 1, true, true)]
     [InlineData("postgres:15", 1, false, false)]
     [InlineData("postgres:15", 2, true, false)]
+    [InlineData("postgres:15", 2, true, true, true)]
     [InlineData("postgres:15-trixie", 1, true, false)]
-    public async Task Deployment_KeepsTheImage_ThatNobodyCanCompare(string tag, int replicas, bool isAway, bool isKept)
+    public async Task Deployment_KeepsTheImage_ThatNobodyCanCompare(
+        string tag, int replicas, bool isAway, bool isKept, bool hasCrashed = false)
     {
         var world = new ClaimWorld();
         var deployments = new StackDeployments(world.Store, new RandomIdSource(new Random(2)), TimeProvider.System);
@@ -23,6 +25,11 @@ public sealed class UnreachableServerTests
         if (isAway)
         {
             await world.SetNodeAsync(world.NodesOf("shop_db")[..1], NodeStatus.Types.State.Down);
+        }
+
+        if (hasCrashed)
+        {
+            world.SetState(world.Tasks("shop_db")[1], TaskState.Failed);
         }
 
         var moved = $"{tag}@sha256:{new string('b', 64)}";
