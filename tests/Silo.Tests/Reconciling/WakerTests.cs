@@ -169,7 +169,15 @@ public sealed class WakerTests : IAsyncLifetime
         gate.Open();
         Assert.Equal(Enumerable.Range(0, 31).Select(i => $"web-{i}").ToHashSet(), await AnswerAsync(31));
         await _test.CreateAsync(Samples.NewService("after"));
-        Assert.Equal("after", (await _calls.NextAsync()).Key);
+        var next = await _calls.NextAsync();
+        while (next.Key == "web-0")
+        {
+            // The first service is woken by its own event too, and that look may end before the look at all begins.
+            next.Answer(_test.Store.Current.Version);
+            next = await _calls.NextAsync();
+        }
+
+        Assert.Equal("after", next.Key);
     }
 
     private static SiloMember Silo(string managerId) => new() { Id = managerId, SiloName = managerId, Status = (int)SiloStatus.Active };
