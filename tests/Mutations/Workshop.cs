@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 
 namespace SwarmOrleans.Tests.Mutations;
@@ -5,8 +6,9 @@ namespace SwarmOrleans.Tests.Mutations;
 /// <summary>A copy of the sources and of the built tests, in which mutations are made one after the other.</summary>
 internal sealed class Workshop : IDisposable
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(20);
+    // An endless loop is recognized by its CPU time, so that a busy machine cannot pass for a caught mutation.
+    private static readonly TimeSpan CpuLimit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
     private static readonly string Configuration = new DirectoryInfo(AppContext.BaseDirectory).Name;
     private static readonly string[] Sources = ["Agent", "Core", "Silo"];
 
@@ -65,39 +67,62 @@ internal sealed class Workshop : IDisposable
         }
     }
 
-    /// <summary>Runs the mutation's test class on the code as it is; null when it takes too long.</summary>
+    /// <summary>Runs the mutation's test class on the code as it is; null when it exceeds the CPU limit.</summary>
     public (int? Code, string Output) Test(Mutation mutation)
     {
         var program = Path.Combine(OutputOf(_folder, mutation.TestProject), mutation.TestProject);
-        return Run(program, $"-noColor -class *.{mutation.TestClass} -stopOnFail", TestTimeout);
+        return Run(program, $"-noColor -class *.{mutation.TestClass} -stopOnFail");
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private void Build(string project, string arguments)
     {
-        var flags = "-v q -m:1 -p:UseSharedCompilation=false -p:TreatWarningsAsErrors=false -p:RunAnalyzers=false";
-        var (code, output) = Run("dotnet", $"build {project} -c {Configuration} {flags} {arguments}", BuildTimeout);
+        var flags = "-v q -m:1 -p:TreatWarningsAsErrors=false -p:RunAnalyzers=false";
+        var (code, output) = Run("dotnet", $"build {project} -c {Configuration} {flags} {arguments}");
         if (code != 0)
         {
             throw new InvalidOperationException($"{project} does not build:\n{output}");
         }
     }
 
-    private (int? Code, string Output) Run(string program, string arguments, TimeSpan timeout)
+    private (int? Code, string Output) Run(string program, string arguments)
     {
         using var process = Process.Start(new ProcessStartInfo(program, arguments) { WorkingDirectory = _folder, RedirectStandardOutput = true, RedirectStandardError = true })!;
         process.ErrorDataReceived += (_, _) => { };
         process.BeginErrorReadLine();
         var output = process.StandardOutput.ReadToEndAsync();
-        if (!process.WaitForExit(timeout))
+        var started = TimeProvider.System.GetTimestamp();
+        while (!process.WaitForExit(TimeSpan.FromSeconds(1)))
         {
-            process.Kill(entireProcessTree: true);
-            return (null, "");
+            if (CpuTimeOf(process) > CpuLimit)
+            {
+                process.Kill(entireProcessTree: true);
+                return (null, "");
+            }
+
+            if (TimeProvider.System.GetElapsedTime(started) > Timeout)
+            {
+                process.Kill(entireProcessTree: true);
+                throw new TimeoutException($"{program} {arguments} did not end within {Timeout}");
+            }
         }
 
         process.WaitForExit();
         return (process.ExitCode, output.Result);
+    }
+
+    private static TimeSpan CpuTimeOf(Process process)
+    {
+        try
+        {
+            return process.TotalProcessorTime;
+        }
+        catch (Exception e) when (e is InvalidOperationException or Win32Exception)
+        {
+            // The process has just exited.
+            return TimeSpan.Zero;
+        }
     }
 
     private static string OutputOf(string root, string project) =>
