@@ -165,7 +165,8 @@ part_prefetch() {
   ctl service update single --detach=false --image slow:2 > /dev/null
   is "the new task runs where its image was pulled" "$(swarm task ls --all --output json | jq -r 'select(.serviceAnnotations.name == "single") | .nodeId' | sort | uniq -c | xargs)" "2 *[a-z0-9]"
   before=$(tasks single)
-  is "an image for another platform" "$(ctl service update single --detach=false --image other:1 || true) $(tasks single)" "*no node has the platform linux/arm64* $before"
+  is "an image for another platform" "$(ctl service update single --detach=false --image other:1 || true) $(tasks single)" \
+    "*the old task keeps running: *supported are linux/arm64* $before"
   ctl service rm single > /dev/null
 }
 
