@@ -154,6 +154,7 @@ part_prefetch() {
 
   # It accepts connections and never answers.
   detach "$user" "$lab/silent.pid" /dev/null timeout 60 nc -lk "${registry%:*}" "${registry#*:}"
+  until_true 20 "it listens" prints LISTEN on "$user" ss -ltnH "src $registry"
   ctl service update single --image "$registry/silent:1" > /dev/null
   until_true 20 "a slow pull is explained" prints 'pulling the new image' ctl service explain single
   sleep 5
