@@ -153,7 +153,9 @@ part_prefetch() {
   is "stops nothing" "$(tasks single)" "$before"
 
   # It accepts connections and never answers.
-  detach "$user" "$lab/silent.pid" /dev/null timeout 60 nc -lk "${registry%:*}" "${registry#*:}"
+  # shellcheck disable=SC2016 # The variable is Perl's.
+  detach "$user" "$lab/silent.pid" /dev/null \
+    perl -MIO::Socket::INET -e '$listener = IO::Socket::INET->new(LocalAddr => shift, Listen => 16); sleep 60' "$registry"
   until_true 20 "it listens" prints LISTEN on "$user" ss -ltnH "src $registry"
   ctl service update single --image "$registry/silent:1" > /dev/null
   until_true 20 "a slow pull is explained" prints 'pulling the new image' ctl service explain single
