@@ -102,10 +102,7 @@ internal sealed class DeploymentWait
             await writer.WriteLineAsync(ReleaseTexts.Success(Release.Current, _stack));
             foreach (var entry in Release.Current.Services.Where(entry => entry.UntestedReason.Length > 0))
             {
-                var advice = _globals.Live.IsOn
-                    ? "Add the label swarmorleans.ready=PORT/PATH."
-                    : "A readiness check, the label swarmorleans.ready=PORT/PATH, needs no visitors.";
-                var notice = $"{entry.Name} is untested: {entry.UntestedReason}. {advice}";
+                var notice = $"{entry.Name} is untested: {entry.UntestedReason}.{ReadinessAdvice(entry.Name)}";
                 await _globals.Error.WriteLineAsync(_globals.Wrapped(notice));
             }
         }
@@ -121,6 +118,19 @@ internal sealed class DeploymentWait
                 await (AwaitsRelease ? Release.WaitForEndAsync(TimeProvider.System, stop) : Release.RefreshAsync(stop));
             }
         }
+    }
+
+    private string ReadinessAdvice(string service)
+    {
+        var spec = StackPlans.ServicesOf(_response).Find(change => change.Name == service)?.NewSpec;
+        if (spec is not null && NodeCapabilities.Readiness.IsUsedByService(spec))
+        {
+            return "";
+        }
+
+        return _globals.Live.IsOn
+            ? " Add the label swarmorleans.ready=PORT/PATH."
+            : " A readiness check, the label swarmorleans.ready=PORT/PATH, needs no visitors.";
     }
 
     private async Task ReportFailureAsync(List<ServiceFailure> failures, CancellationToken cancellationToken)
