@@ -11,25 +11,21 @@ internal sealed class Inventory
     private readonly ContextStore _store;
     private readonly string? _context;
 
+    // A node that this command has dropped must not come back from the file.
+    private readonly HashSet<string> _knownIds = [];
+
     public Inventory(ContextStore store, string? context)
     {
         _store = store;
         _context = context;
         var exists = context is not null && store.Exists(context);
-        var fields = new Fields(exists ? store.Read(context!, FileName) : [], '=');
-        PackagePath = fields["package"];
-        foreach (var line in fields.All("node"))
-        {
-            if (line.Split(' ') is [var id, var url])
-            {
-                Urls[id] = SshUrl.Of(url);
-            }
-        }
-
+        PackagePath = ReadFields()["package"];
+        AddStoredUrls();
         var stored = exists ? store.Get(context!) : null;
         ClusterId = new ClusterPin(stored?.Directory ?? "").Id;
         UsesSsh = stored?.IsSsh != false;
         Endpoints = stored is { IsSsh: true } ? [.. stored.Endpoints] : [];
+        Followed = stored is { IsSsh: true } ? new FollowedManagers(stored).Endpoints : [];
     }
 
     public string ClusterId { get; private set; }
@@ -43,11 +39,16 @@ internal sealed class Inventory
     /// <summary>The context's ssh endpoints.</summary>
     public List<string> Endpoints { get; }
 
+    /// <summary>The ssh endpoints of the other managers that the swarm has named to this context.</summary>
+    public List<string> Followed { get; }
+
     private bool UsesSsh { get; }
 
     /// <summary>Adds members, and drops the nodes that have left. The endpoints follow the nodes' roles.</summary>
     public void Save(IEnumerable<Machine> members, List<Node> nodes)
     {
+        // Another command may have added a machine since this one began.
+        AddStoredUrls();
         var before = Endpoints.ToList();
         foreach (var (id, url) in Urls.ToList())
         {
@@ -67,6 +68,7 @@ internal sealed class Inventory
 
             ClusterId = member.Facts.Identity!.ClusterId;
             Urls[member.NodeId] = member.Url;
+            _knownIds.Add(member.NodeId);
         }
 
         foreach (var (id, url) in Urls)
@@ -96,6 +98,20 @@ internal sealed class Inventory
         if (UsesSsh && Endpoints.Count > 0 && !Endpoints.SequenceEqual(before))
         {
             _store.SetEndpoints(_context, Endpoints);
+        }
+    }
+
+    private Fields ReadFields() =>
+        new(_context is not null && _store.Exists(_context) ? _store.Read(_context, FileName) : [], '=');
+
+    private void AddStoredUrls()
+    {
+        foreach (var line in ReadFields().All("node"))
+        {
+            if (line.Split(' ') is [var id, var url] && _knownIds.Add(id))
+            {
+                Urls.TryAdd(id, SshUrl.Of(url));
+            }
         }
     }
 }

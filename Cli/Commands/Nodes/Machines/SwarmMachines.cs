@@ -19,6 +19,10 @@ internal static class SwarmMachines
         var superseded = machines.Select(machine => inventory.Urls.GetValueOrDefault(machine.NodeId, ""));
         var remembered = inventory.Endpoints.Union(inventory.Urls.Values).Except([.. given, .. superseded]);
         machines.AddRange(await run.ConnectAsync(remembered));
+        if (!machines.Exists(machine => machine.IsManager))
+        {
+            machines.AddRange(await run.ConnectAsync(inventory.Followed.Except([.. given, .. remembered])));
+        }
 
         var clusterId = await ClusterIdAsync(machines, inventory, selected);
         var destinations = new Destinations(run, inventory);

@@ -110,7 +110,13 @@ internal sealed class QuorumRepair(MachineRun run, string context, UnlockKey? ke
                     await machine.AskAsync("unlock", key.Text);
                 }
 
-                answers.Add(await client.GetClusterStatusAsync(new(), AccessTo(machine).Options));
+                var answer = await client.GetClusterStatusAsync(new(), AccessTo(machine).Options);
+                if (!Survivors.HasReadItsLog(answer))
+                {
+                    return "it is still starting";
+                }
+
+                answers.Add(answer);
                 return null;
             }
         }

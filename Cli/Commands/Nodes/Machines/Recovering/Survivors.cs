@@ -20,6 +20,9 @@ internal sealed class Survivors(IReadOnlyList<GetClusterStatusResponse> answers)
 
     private bool KnowLogs => answers.All(answer => OwnReport(answer).LastLogIndex > 0);
 
+    /// <summary>A manager answers while it replays its log, and then knows too few managers or none.</summary>
+    public static bool HasReadItsLog(GetClusterStatusResponse answer) => OwnReport(answer).IsReachable;
+
     public IEnumerable<string> Obstacles()
     {
         if (HaveLeader)

@@ -27,6 +27,12 @@ internal sealed class LostManager(LostSwarm swarm, ModelMachine own) : Intercept
 
     public Task<GetClusterStatusResponse> GetClusterStatus(GetClusterStatusRequest request, ServerCallContext context)
     {
+        if (swarm.EmptyAnswers > 0)
+        {
+            swarm.EmptyAnswers--;
+            return Task.FromResult(new GetClusterStatusResponse { AnsweredBy = own.Name });
+        }
+
         var managers = swarm.Voters.Select(name => new ManagerReport
         {
             NodeId = name,

@@ -33,6 +33,9 @@ internal sealed class LostSwarm(int size) : IDisposable
     /// <summary>How many times <c>backup ls</c> still shows a download.</summary>
     public int DownloadPolls { get; set; }
 
+    /// <summary>How many answers of a manager still come from its empty replica.</summary>
+    public int EmptyAnswers { get; set; }
+
     public bool IsStuck { get; set; }
 
     public ModelMachine this[string name] => Model.Machines.Single(machine => machine.Name == name);

@@ -1,3 +1,5 @@
+using SwarmOrleans.Cli.Commands.Nodes;
+using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
 
@@ -33,6 +35,46 @@ public sealed class QuorumRepairTests
                 return;
             }
         }
+    }
+
+    [Fact]
+    public async Task Repair_WaitsForAManagerThatReplaysItsLog()
+    {
+        using var swarm = await FiveAsync();
+        swarm.Lose("m1", "m2", "m3", "m4");
+        swarm.EmptyAnswers = 2;
+
+        Assert.Equal(0, await swarm.RepairAsync());
+
+        Assert.Equal(["m1", "m2", "m3", "m4"], swarm.Model.Machines.Where(m => m.IsRemoved).Select(m => m.Name));
+    }
+
+    [Fact]
+    public async Task Repair_FindsAManagerThatOnlyTheSwarmHasNamed()
+    {
+        using var swarm = await FiveAsync();
+        swarm.Lose("m1", "m2", "m3", "m4");
+        swarm.Model.Contexts.SetEndpoints("prod", ["ssh://m1"]);
+        swarm.Model.Contexts.Write("prod", FollowedManagers.OwnFileName, []);
+        swarm.Model.Contexts.Write("prod", FollowedManagers.FileName, ["node=m5 ssh://m5"]);
+
+        Assert.Equal(0, await swarm.RepairAsync());
+
+        Assert.Contains("m5 forces", swarm.Model.Events);
+    }
+
+    [Fact]
+    public async Task Inventory_KeepsAMachineThatAnotherCommandHasAdded()
+    {
+        using var swarm = await FiveAsync();
+        var contexts = swarm.Model.Contexts;
+        contexts.Write("prod", FollowedManagers.OwnFileName, ["node=m1 ssh://m1"]);
+        var inventory = new Inventory(contexts, "prod");
+        contexts.Write("prod", FollowedManagers.OwnFileName, ["node=m1 ssh://m1", "node=m2 ssh://m2"]);
+
+        inventory.Save([], [new Node { Id = "m1", Spec = new() }, new Node { Id = "m2", Spec = new() }]);
+
+        Assert.Equal(["m1", "m2"], new Inventory(contexts, "prod").Urls.Keys.Order());
     }
 
     [Theory]
