@@ -198,8 +198,21 @@ public sealed class ProxyDaemon
         _problem = "";
     }
 
-    // The first attempt waits for a predecessor to close the ports.
+    // The first attempt waits for a predecessor to close the ports, and ends one that cannot be told to.
     private async Task<Listeners?> TryListenAsync(ProxySettings settings, TimeSpan timeout)
+    {
+        var isFirstAttempt = _problem.Length == 0;
+        var listeners = await TryOpenAsync(settings, timeout);
+        if (listeners is null && isFirstAttempt && OrphanedProxies.Kill(_directory))
+        {
+            _problem = "";
+            return await TryOpenAsync(settings, PredecessorTimeout);
+        }
+
+        return listeners;
+    }
+
+    private async Task<Listeners?> TryOpenAsync(ProxySettings settings, TimeSpan timeout)
     {
         for (var start = _time.GetTimestamp(); ; await Task.Delay(BindInterval, _time))
         {

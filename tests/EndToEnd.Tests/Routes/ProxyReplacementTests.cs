@@ -69,6 +69,24 @@ public sealed class ProxyReplacementTests : LabTest
         Assert.DoesNotContain("deleted", mappings, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task ProxyWhoseStateDirectoryWasReplaced_GivesWayToANewOne()
+    {
+        await StartAsync(new LabOptions { Hosts = 1 }, "curl");
+        var host = Hosts[0];
+        await Lab.Dns.AddAsync("shop.internal", host);
+        await host.ShellAsync("swarmctl ingress enable");
+        var old = await host.ShellAsync("cat /var/lib/swarmd/worker/proxy.pid");
+
+        await host.Swarmd.Process.StopAsync();
+        await host.ShellAsync("cd /var/lib; mv swarmd swarmd.old; cp -a swarmd.old swarmd; rm swarmd/*.sock");
+        await host.Swarmd.StartAsync();
+
+        await host.UntilPrintsAsync($"test -e /proc/{old.Trim()}/exe || echo exited", "exited");
+        await host.ShellAsync("swarmctl service create --name shop --image tiny --route shop.internal:80,plain-http");
+        await Client.UntilPrintsAsync("curl -fs http://shop.internal/cgi-bin/who", "^[0-9a-f]{12} ");
+    }
+
     private static async Task SurviveBrokenUpdateAsync(Host host, string library)
     {
         var old = await host.ShellAsync("cat /var/lib/swarmd/worker/proxy.pid");
