@@ -70,6 +70,19 @@ public sealed class NestedVolumeGuardTests
     }
 
     [Fact]
+    public async Task BackupThatHasShrunk_NamesTheLargerOne()
+    {
+        var backup = await BackUpAsync(isCompose: true);
+        backup.NestedVolumes.Clear();
+        backup.Id = "0123456789";
+        var drop = new SizeDrop { Before = new BackupSnapshot { Id = "5e4f08de77" } };
+        var record = new BackupRecord { Id = "data/shop_db.1", LastGood = new() { Snapshot = backup, Drop = drop } };
+        _world.Commit(new StoreTransaction().Create(record));
+
+        Assert.EndsWith("choose the backup 5e4f08de", Plan(backup).Warnings[0]);
+    }
+
+    [Fact]
     public async Task TaskOnADeadNode_HoldsUpNoRestore()
     {
         var backup = await BackUpAsync(isCompose: false);

@@ -1,5 +1,7 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Backups;
 
@@ -49,6 +51,24 @@ public static class SizeDrops
             HasShrunk = drops.Exists(drop => drop.AfterId == snapshot.Id),
             KeptUntil = drops.Find(drop => drop.Before.Id == snapshot.Id)?.KeptUntil,
         });
+    }
+
+    /// <summary>Names the larger backup that is kept, for each volume that is to get its last, shrunk one.</summary>
+    internal static IEnumerable<string> WarningsOf(StoreView view, List<VolumeRestore> rows)
+    {
+        foreach (var record in view.All<BackupRecord>())
+        {
+            if (record.LastGood is not { Drop.Before: { } before, Snapshot: { } last })
+            {
+                continue;
+            }
+
+            if (rows.Find(row => row.Snapshot?.Id == last.Id && !row.IsReadOnly()) is { } restored)
+            {
+                yield return $"backup {BackupNames.ShortId(last)} of {restored.Title()} has less than half the size "
+                    + $"of an earlier one; to restore that one, choose the backup {BackupNames.ShortId(before)}";
+            }
+        }
     }
 
     // A stopped database has backups of its files between its dumps.

@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Backups;
@@ -41,14 +42,32 @@ internal static class RestoreFilter
         return items.FindAll(item => names.Any(name => Means(name, item)));
 
         bool Means(string name, T item) =>
-            IsPath(name, volumeOf(item)) || usersOf(item).Any(user => IsName(name, volumeOf(item), user));
+            IsPath(name, item) || usersOf(item).Any(user => IsName(name, volumeOf(item), user));
+
+        // A Compose file has the paths below its directory as "./uploads".
+        bool IsPath(string name, T item)
+        {
+            if (!name.StartsWith("./", StringComparison.Ordinal))
+            {
+                return volumeOf(item) == LocalMounts.Normalize(name);
+            }
+
+            var directory = usersOf(item).Select(user => ProjectPins.DirectoryOf(view, user)).OfType<string>();
+            return volumeOf(item) == Resolve(name, directory.FirstOrDefault(), items.Select(volumeOf));
+        }
     }
 
-    // A Compose file has the paths below its directory as "./uploads".
-    private static bool IsPath(string name, string volume) =>
-        name.StartsWith("./", StringComparison.Ordinal)
-            ? volume.EndsWith(LocalMounts.Normalize(name[1..]), StringComparison.Ordinal)
-            : volume == LocalMounts.Normalize(name);
+    /// <summary>The path that "./name" means; null for none.</summary>
+    /// <param name="name">The relative path.</param>
+    /// <param name="directory">The project's. If it is unknown, the shortest path with that ending is meant.</param>
+    /// <param name="paths">Those of the project's volumes.</param>
+    internal static string? Resolve(string name, string? directory, IEnumerable<string> paths)
+    {
+        var ending = LocalMounts.Normalize(name[1..]);
+        return directory is null
+            ? paths.Where(path => path.EndsWith(ending, StringComparison.Ordinal)).MinBy(path => path.Length)
+            : LocalMounts.Normalize(directory.TrimEnd('/') + ending);
+    }
 
     private static bool IsName(string name, string volume, Service user)
     {

@@ -208,6 +208,7 @@ public static class RestoreRows
             }
         }
 
+        plan.Warnings.AddRange(SizeDrops.WarningsOf(view, rows));
         NestedVolumeGuard.CheckBackups(view, rows, plan);
         foreach (var migration in services.Where(entry => entry.IsMigration))
         {
