@@ -36,6 +36,7 @@ internal static class AnonymousLeftovers
         Kind = "volume",
         Name = $"{volume.Name} on {volume.NodeName}",
         Reason = "it is anonymous, so the next \"up\" starts with an empty one; "
+            + $"to use its data, mount a volume that is declared with \"name: {volume.Name}\"; "
             + $"to delete it, run \"swarmctl volume rm {volume.Name} --node {volume.NodeName}\"",
     };
 }

@@ -75,6 +75,18 @@ internal static class LocalVolumeListing
         return volumes.Count > 0;
     }
 
+    /// <summary>Why a name that is no cluster volume's cannot be removed without <c>--node</c>.</summary>
+    public static async Task<string> ExplainRemovalAsync(
+        GlobalOptions globals, ParseResult result, string name, CancellationToken cancellationToken)
+    {
+        var request = new ListLocalVolumesRequest { Volume = name };
+        var volumes = await ListIfSupportedAsync(globals, result, request, cancellationToken);
+        var flags = volumes.Where(volume => volume.Name == name).Select(volume => $"--node {volume.NodeName}").ToList();
+        return flags.Count > 0
+            ? $"volume {name} is a local volume; to delete its data, add {string.Join(" or ", flags)}"
+            : $"volume {name} not found; a local volume needs --node";
+    }
+
     public static Command ExtendRemove(GlobalOptions globals, Command command) =>
         ExtendBatch(globals, command, "delete local volumes on this node; one that a service claims needs --force", async (result, name, nodeId, cancellationToken) =>
         {

@@ -9,22 +9,23 @@ internal static class ReplacedDirectories
 {
     private const int MaxTasks = 64;
 
-    /// <summary>One warning for each service and directory. A node that does not answer gives none.</summary>
-    public static async Task<IEnumerable<string>> FindAsync(
+    /// <summary>One for each service and directory. A node that does not answer gives none.</summary>
+    public static async Task<List<Replaced>> FindAsync(
         CallInvoker manager, IEnumerable<ServiceState> services, CancellationToken cancellationToken)
     {
         var client = new LiveTasks.LiveTasksClient(manager);
-        var tasks = services.SelectMany(state => state.OnNodes.Where(HasBindMount), (s, task) => (s.Name, task.Id));
-        var warnings = await Task.WhenAll(tasks.Take(MaxTasks).Select(task => AskAsync(task.Name, task.Id)));
-        return warnings.SelectMany(each => each).Distinct();
+        var tasks = services.SelectMany(state => state.OnNodes.Where(HasBindMount), (state, task) => (state, task));
+        var found = await Task.WhenAll(tasks.Take(MaxTasks).Select(each => AskAsync(each.state, each.task)));
+        return [.. found.SelectMany(each => each).DistinctBy(each => (each.Service.Name, each.Source))];
 
-        async Task<IEnumerable<string>> AskAsync(string service, string taskId)
+        async Task<IEnumerable<Replaced>> AskAsync(ServiceState service, SwarmTask task)
         {
             try
             {
-                var request = new LiveTaskRequest { TaskId = taskId };
+                var request = new LiveTaskRequest { TaskId = task.Id };
                 var live = await client.GetLiveTaskAsync(request, cancellationToken: cancellationToken);
-                return live.Inspection?.ReplacedSources.Select(source => Describe(service, source)) ?? [];
+                var sources = live.Inspection?.ReplacedSources ?? [];
+                return sources.Select(source => new Replaced(service, source, IsWritable(task, source)));
             }
             catch (RpcException) when (!cancellationToken.IsCancellationRequested)
             {
@@ -33,11 +34,30 @@ internal static class ReplacedDirectories
         }
     }
 
+    /// <summary>A new task is meant to get the present files, unless the old one may have written its own.</summary>
+    public static IEnumerable<string> WarningsOf(IEnumerable<Replaced> found, Predicate<ServiceState> keepsTasks)
+    {
+        foreach (var (service, source, isWritable) in found)
+        {
+            if (keepsTasks(service))
+            {
+                yield return $"{source} was deleted, moved or replaced, and {service.Name} still has the former one; "
+                    + $"once its data is at that path, run \"swarmctl service restart {service.Name}\"";
+            }
+            else if (isWritable)
+            {
+                yield return $"{source} was deleted, moved or replaced while {service.Name} was running, "
+                    + "so its new task may lack what the old one wrote there";
+            }
+        }
+    }
+
     private static bool HasBindMount(SwarmTask task) =>
         task is { DesiredState: TaskState.Running, Spec.Container: { } container }
         && container.Mounts.Any(mount => mount.Type == Mount.Types.Type.Bind);
 
-    private static string Describe(string service, string source) =>
-        $"{source} was deleted, moved or replaced, and {service} still has the former one; "
-        + $"once its data is at that path, run \"swarmctl service restart {service}\"";
+    private static bool IsWritable(SwarmTask task, string source) =>
+        task.Spec.Container.Mounts.Any(mount => mount.Source == source && !mount.Readonly);
+
+    internal sealed record Replaced(ServiceState Service, string Source, bool IsWritable);
 }

@@ -164,7 +164,8 @@ internal static class VolumeCommands
         {
             var client = globals.Client(result);
             var volume = await Lookup.OrNullAsync(Lookup.VolumeAsync(client, name, cancellationToken))
-                ?? throw new CommandException($"volume {name} not found; a local volume needs --node");
+                ?? throw new CommandException(
+                    await LocalVolumeListing.ExplainRemovalAsync(globals, result, name, cancellationToken));
             var request = new RemoveVolumeRequest { VolumeId = volume.Id, Force = result.GetValue(force) };
             await client.RemoveVolumeAsync(request, cancellationToken: cancellationToken);
             globals.Output.WriteLine(volume.Id);

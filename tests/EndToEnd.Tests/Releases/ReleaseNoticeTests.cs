@@ -7,7 +7,7 @@ public sealed class ReleaseNoticeTests(SharedLab shared) : SharedLabTest(shared)
 {
     private const string Project = """
         services:
-          web: {image: tiny, init: true, restart: always, environment: [VERSION], volumes: ["./www:/www:ro"]}
+          web: {image: tiny, init: true, restart: always, environment: [VERSION], volumes: ["./www:/www"]}
           worker: {image: tiny, init: true, restart: always}
         """;
 
@@ -23,6 +23,8 @@ public sealed class ReleaseNoticeTests(SharedLab shared) : SharedLabTest(shared)
 
         var output = await RunAsync("rmdir www; mkdir www; VERSION=1 swarmctl compose up --no-push-local web");
         Assert.Matches("www was deleted, moved or replaced, and memos_web still has", output);
+        output = await RunAsync("VERSION=3 swarmctl compose up --no-push-local web");
+        Assert.Matches("www was deleted, moved or replaced while memos_web was running", output);
         await RunAsync("swarmctl compose down");
     }
 

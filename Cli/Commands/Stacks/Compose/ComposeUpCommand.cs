@@ -100,10 +100,11 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             KeepsExited = result.GetValue(_keepExited),
         };
         AttachedUp? attached = null;
+        List<ReplacedDirectories.Replaced> replaced = [];
         var options = new DeploymentOptions(ChangeIntent.Deploy, keys, mounts, images)
         {
             AdjustAsync = AdjustAsync,
-            BeforeSendAsync = AttachAsync,
+            BeforeSendAsync = PrepareAsync,
             Revivals = revivals,
             InterruptsMigrations = result.GetValue(_recreate),
             MigrationTimeout = _wait.Limit(result)?.ToTimeSpan(),
@@ -140,8 +141,11 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             return Task.CompletedTask;
         }
 
-        async Task AttachAsync()
+        async Task PrepareAsync()
         {
+            // Only the containers that the release may replace can tell.
+            var running = deployed.Where(state => selected.Contains(state.Name));
+            replaced = await ReplacedDirectories.FindAsync(globals.Connect(result), running, cancellationToken);
             if (abort is not null)
             {
                 attached = await AttachedUp.PrepareAsync(globals, result, project.Name, abort, cancellationToken);
@@ -152,9 +156,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         {
             var (toStart, services) = await steps.FindStoppedAsync(request, response, revivals, cancellationToken);
             _deployment.Report(result, request, response, startsServices: toStart.Count > 0);
-            var kept = deployed.Where(state => selected.Contains(state.Name) && KeepsTasks(response, state));
-            StackReport.Warn(
-                globals, await ReplacedDirectories.FindAsync(globals.Connect(result), kept, cancellationToken));
+            StackReport.Warn(globals, ReplacedDirectories.WarningsOf(replaced, state => KeepsTasks(response, state)));
             return new UpCompletion(globals, result, response, services, toStart) { IsStored = request.StartsServices };
         }
 

@@ -243,13 +243,32 @@ public sealed class ReleaseFactTests
         Assert.Equal("crash0:2", _world.Service("migrate").Spec.Task.Container.Image);
     }
 
+    [Theory]
+    [InlineData("/var/lib/postgresql/data/pgdata", 1)]
+    [InlineData("/var/lib/postgresql/data", 0)]
+    public async Task Plan_NamesAnotherDataDirectory(string directory, int count)
+    {
+        var database = Spec("db", "postgres:15").WithData();
+        database.Task.Container.Mounts[0].Target = "/var/lib/postgresql/data";
+        await _world.StartAsync(database);
+        var moved = database.Clone();
+        moved.Task.Container.Env.Add($"PGDATA={directory}");
+
+        var warnings = await WarningsAsync(() => _world.StartAsync(moved));
+
+        Assert.Equal(count, warnings.Count(text => text.Contains("may start with an empty database")));
+    }
+
     [Fact]
     public async Task Plan_NamesAPathThatGetsAnotherVolume()
     {
         await _world.DeployAsync(Spec("db", "good:1").WithData("pg15"));
         Assert.Empty(await WarningsAsync(() => _world.StartAsync(Spec("db", "good:2").WithData("pg15"))));
         Assert.Equal(
-            ["/data in shop_db changes from volume pg15 to volume pg16; the data is not copied"],
+            [
+                "/data in shop_db changes from volume pg15 to volume pg16; the data is not copied; "
+                    + "to go on with the present data, declare the new volume with \"name: pg15\"",
+            ],
             await WarningsAsync(() => _world.StartAsync(Spec("db", "good60:3").Checked().WithData("pg16"))));
         Assert.Equal(
             [

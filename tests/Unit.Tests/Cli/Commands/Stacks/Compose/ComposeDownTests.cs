@@ -46,6 +46,17 @@ public sealed class ComposeDownTests : ComposeTest
         Assert.DoesNotContain("unrelated", output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task RemovalOfALocalVolumeWithoutItsNode_NamesTheNodes_AndRemovesNothing()
+    {
+        _volumes.Add("shop_data", "a");
+
+        var error = await RunAsync("", SwarmctlCommand.Failure, ["volume", "rm", "shop_data"]);
+
+        Says("volume shop_data is a local volume; to delete its data, add --node a", error);
+        Assert.Equal("shop_data@a", _volumes.Left);
+    }
+
     [Theory]
     [InlineData(StackNames.StackLabel, "stack blog")]
     [InlineData("com.docker.compose.project", "the Docker Compose project blog")]
