@@ -5,6 +5,7 @@ using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Cli.Projects;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Lifecycle;
 using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
 
@@ -121,7 +122,8 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
             return action == Action.Start && state.Service.IsStopped();
         }
 
-        var isUp = !state.Service.IsStopped() && state.Latest.All(task => task.HasLiveContainer());
+        var isUp = !state.Service.IsStopped()
+            && state.Latest.All(task => task.HasLiveContainer() && !TaskPhases.IsStranded(task));
         return action == Action.Restart || !isUp;
     }
 }

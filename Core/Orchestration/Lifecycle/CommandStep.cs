@@ -92,7 +92,7 @@ internal static class CommandStep
 
     private static bool MustBeReplaced(Workspace work, SwarmTask task, ServiceCommand command, bool wasStopped)
     {
-        if (task.HasEnded())
+        if (task.HasEnded() || TaskPhases.IsStranded(task))
         {
             return true;
         }

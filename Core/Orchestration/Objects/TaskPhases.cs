@@ -62,7 +62,16 @@ public static class TaskPhases
 
     /// <summary>A start command would start or replace it.</summary>
     public static bool CanBeStarted(SwarmTask task) =>
-        task.HasEnded() || task.IsStopped() || task.LivePhase() == Phase.Restarting;
+        task.HasEnded() || task.IsStopped() || task.LivePhase() == Phase.Restarting || IsStranded(task);
+
+    /// <summary>
+    /// It is lost, and only a start command replaces it, because its policy restarts nothing (LIF-5). A server with
+    /// local data waits for its node instead.
+    /// </summary>
+    public static bool IsStranded(SwarmTask task) =>
+        task is { Lost: true, Slot: > 0, DesiredState: < TaskState.Shutdown }
+        && task.Condition() == RestartPolicy.Types.RestartCondition.None
+        && (task.Spec.Project?.IsMigration == true || !LocalMounts.Any(task.Spec));
 
     internal static bool IsUnreachable(SwarmTask task, Node? node) =>
         task.NodeId.Length > 0 && (TaskFacts.IsDown(node) || NodeConditions.OfEngine(node) is not null);

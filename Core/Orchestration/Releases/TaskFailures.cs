@@ -41,6 +41,11 @@ internal static class TaskFailures
             return $"a task was not ready within {limit}: {closed.Describe()}";
         }
 
+        if (task is not null && TaskPhases.IsStranded(task))
+        {
+            return $"a task's node was still down at {limit}; deploy again to run it on another";
+        }
+
         var hasNode = task?.Observed() >= TaskState.Assigned;
         return hasNode ? $"a task was not ready within {limit}" : $"a task got no node within {limit}";
     }

@@ -91,6 +91,40 @@ public sealed class MissingNodeTests : FrontEndTest
     }
 
     [Fact]
+    public async Task MigrationThatIsLostWithItsNode_FailsItsRelease_AndRunsElsewhereInTheNext()
+    {
+        Swarm.Containers = new LastingContainers();
+        var file = Path.Combine(StateDirectory, "compose.yaml");
+        await File.WriteAllTextAsync(
+            file,
+            """
+            services:
+              migrate: {image: 'done20:1'}
+              web:
+                image: good:1
+                restart: always
+                depends_on: {migrate: {condition: service_completed_successfully}}
+            """,
+            Stop);
+        var up = $"compose -p shop -f {file} up --no-push-local --resolve-image never --no-wait";
+        await RunAsync(up);
+        await PassAsync(3);
+        var lostNode = View.Tasks.OfService(Swarm.Service("migrate").Id).Single().NodeId;
+        SetState(lostNode, NodeState.Down);
+        await PassAsync(320);
+        Assert.Contains("node was still down", Swarm.History[^1].Reason, StringComparison.Ordinal);
+
+        Assert.True((await RunAsync(up)).IsAccepted);
+        await PassAsync(90);
+
+        Assert.Equal(ReleaseOutcome.Succeeded, Swarm.History[^1].Outcome);
+        Assert.Equal("good:1", Swarm.Images("web"));
+        await BringBackAsync(lostNode);
+        var tasks = View.Tasks.OfService(Swarm.Service("migrate").Id);
+        Assert.All(tasks, task => Assert.Equal(TaskState.Shutdown, task.DesiredState));
+    }
+
+    [Fact]
     public async Task NodeThatDiesAfterItsTurn_FailsNoRelease_AndDisplacesNoReplica()
     {
         await Swarm.DeployAsync(Web("good:1"));

@@ -47,7 +47,7 @@ internal sealed class ReleaseWorld
     public FakeTimeProvider Time { get; } = new();
 
     /// <summary>If set, it runs the tasks, and they restart in place.</summary>
-    public LastingContainers? Containers { get; init; }
+    public LastingContainers? Containers { get; set; }
 
     /// <summary>If set, it is called every second, and returns what the proxies report by a service's id.</summary>
     public Func<Func<string, ReportedRequests>>? Visit { get; set; }
@@ -239,7 +239,8 @@ internal sealed class ReleaseWorld
 
     private void Obey(SwarmTask task)
     {
-        if (task.Observed() is < TaskState.Assigned or > TaskState.Running)
+        var isSilent = Containers is not null && View.Find<Node>(task.NodeId) is { } node && TaskFacts.IsDown(node);
+        if (task.Observed() is < TaskState.Assigned or > TaskState.Running || isSilent)
         {
             return;
         }
