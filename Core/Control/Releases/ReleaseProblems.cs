@@ -103,6 +103,24 @@ public static class ReleaseProblems
             .RollingBackTo(view, target, now);
     }
 
+    /// <summary>Undoes the last release if it still runs, or has changed the service untested.</summary>
+    internal static Remedy UndoUntested(StoreView view, Service service, DateTimeOffset now)
+    {
+        var stack = service.Spec.Annotations.Labels.GetValueOrDefault(StackLabels.Stack, "");
+        if (view.ReleasesOf(stack) is [.., { Outcome: Outcome.Running, IsForRun: false, RollbackTo: 0 } running])
+        {
+            return GoBack(view, stack, hasChangesToUndo: true, now).Noting($"release {running.Number} is running");
+        }
+
+        var last = ReleaseHistory.LastDecided(view.ReleasesOf(stack));
+        var isUntested = last is { Outcome: Outcome.Succeeded, RollbackTo: 0 }
+            && last.Services.Any(entry => entry.ServiceId == service.Id && IsUntested(entry));
+        return GoBack(view, stack, isUntested, now).Noting($"visitors had not tested release {last?.Number}");
+    }
+
+    private static bool IsUntested(ReleasedService entry) =>
+        entry.UntestedReason.Length > 0 || entry.Warning.Contains(SiteWarnings.Closed, StringComparison.Ordinal);
+
     // A restore replaces the task that has failed.
     private static bool IsLateOnData(StoreView view, Release release, ReleasedService entry)
     {

@@ -64,6 +64,9 @@ internal sealed class OtherServices
     /// <summary>The name of a dependency that is down, or of a service that the release is still starting.</summary>
     public string? Down { get; private set; }
 
+    /// <summary>That service runs, and counts as starting only because it has data and no check.</summary>
+    public bool IsDownUnchecked { get; private set; }
+
     /// <summary>When the last dependency became ready.</summary>
     public DateTimeOffset DependenciesReadyAt { get; private set; }
 
@@ -102,8 +105,10 @@ internal sealed class OtherServices
             && !ReleasePeers.ReportsReadiness(service.Spec)
             && !progress.HasCompleted
             && readyAt >= _neededSince;
-        if (progress.Done < progress.Wanted || service.Wait() is not null || isMigrating || mayBeStarting)
+        var isStarting = progress.Done < progress.Wanted || service.Wait() is not null || isMigrating;
+        if (isStarting || mayBeStarting)
         {
+            IsDownUnchecked |= Down is null && !isStarting;
             Down ??= entry.Name;
             return;
         }

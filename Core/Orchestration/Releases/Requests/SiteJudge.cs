@@ -151,7 +151,9 @@ internal sealed class SiteJudge
     {
         if (others.Down is { } down)
         {
-            return $"; {down} is down or starting";
+            return others.IsDownUnchecked
+                ? $"; the release has changed {down}, which runs without a health check"
+                : $"; {down} is down or starting";
         }
 
         return _requests.EarlierFailsToo

@@ -32,7 +32,7 @@ internal sealed class SiteOutcomes(Release release, Func<string, ServiceInput> i
         var action = RolloutRules.ConfigOf(service).FailureAction;
         var cause = service switch
         {
-            { RequestVerdict.IsUnchanged: true } => "the release has not replaced its tasks",
+            { RequestVerdict.IsUnchanged: true } => $"the release has not changed {service.Spec.Annotations.Name}",
             { Canary: not null } => "its canary waits for you",
             { PreviousSpec: null } => "it has no previous version",
             _ when action == FailureAction.Rollback => "its update has ended",

@@ -6,6 +6,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Access;
 using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Control.Routes;
+using SwarmOrleans.Orchestration.Releases;
 using SwarmOrleans.Silo.Planning;
 using SwarmOrleans.Tests.Unit.CommandLine;
 using SwarmOrleans.Tests.Unit.Releases;
@@ -42,6 +43,26 @@ public sealed class ButtonTests : RemedyTest
         await RemedyAsync("go back to release 1 with \"swarmctl stack rollback shop\"");
 
         Assert.Equal("good", Swarm.Images("web"));
+    }
+
+    [Fact]
+    public async Task RouteFailing_RollBackAnUntestedRelease()
+    {
+        await CtlAsync("ingress enable -d");
+        await Swarm.DeployAsync(ReleaseWorld.Routed("good:1"));
+        var release = await Swarm.DeployAsync(ReleaseWorld.Routed("good:2"));
+        Change<Release>(release.Id, untested => untested.Services[0].Warning = SiteWarnings.Closed);
+        Probed = () =>
+        {
+            var service = Swarm.Service("web");
+            var requests = new RequestInterval(Now, 10, Swarm.Images("web") == "good:1" ? 0 : 10);
+            return RouteProblems.OfRequests(View, service, service.Spec.Routes[0], [requests], Now) is { } s ? [s] : [];
+        };
+
+        var problem = await RemedyAsync("go back to release 1", choice: 1);
+
+        Assert.EndsWith("visitors had not tested release 2", problem.Remedies[1].Text, StringComparison.Ordinal);
+        Assert.Equal("good:1", Swarm.Images("web"));
     }
 
     [Fact]
