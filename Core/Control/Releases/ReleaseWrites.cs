@@ -247,6 +247,11 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
                 var next = EntryOf(service, isUndecided && isRolling ? Change.Updated : Change.None);
                 next.ExcusesExits |= entry.ExcusesExits;
                 next.HadCrashed = entry.CrashedAt is not null || entry.HadCrashed;
+                if (next.HadCrashed)
+                {
+                    next.Warning = LateCrashes.RecoveryNotice;
+                }
+
                 yield return next;
             }
         }

@@ -13,7 +13,13 @@ namespace SwarmOrleans.Orchestration.Releases;
 /// </summary>
 public static class LateCrashes
 {
+    /// <summary>What a release says of a service that must prove its recovery.</summary>
+    public const string RecoveryNotice = "it has crashed repeatedly, so it must run for 3 minutes to succeed";
+
     private const long MaxCrashes = 2;
+
+    /// <summary>Longer than the shorter one of two runs that have ended within the window.</summary>
+    internal static readonly TimeSpan ProofOfRecovery = TimeSpan.FromMinutes(3);
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(5);
 

@@ -167,10 +167,16 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
             return decided;
         }
 
+        var monitor = isMonitored ? TimeSpan.Zero : UpdateWatch.Monitor(config);
+        if (entry.HadCrashed && monitor < LateCrashes.ProofOfRecovery)
+        {
+            monitor = LateCrashes.ProofOfRecovery;
+        }
+
         var slots = new SlotJudge(work, entry, release.StartedAt.ToDateTimeOffset())
         {
             MustComplete = IsMigration || service.IsJob(),
-            Monitor = isMonitored ? TimeSpan.Zero : UpdateWatch.Monitor(config),
+            Monitor = monitor,
             Deadline = config.ProgressDeadline.Or(RolloutRules.DefaultDeadline),
             RunLimit = config.ProgressDeadline.Or(TimeSpan.Zero),
         };

@@ -60,6 +60,7 @@ public static class SlowStarts
     internal static SwarmTask? FindUpgrading(Workspace work) => work.Tasks
         .Where(task => MayBeUpgrading(work.Service, task))
         .Where(task => !work.IsDirty(task) && !ExcusedExits.HasCrashed(work, task))
+        .Where(task => !DiffersOnlyInItsCheck(task, RollbackTarget.Of(work.Service, work.Progress)?.Spec))
         .MinBy(task => task.Id, StringComparer.Ordinal);
 
     /// <summary>What the user can do about such a task.</summary>
@@ -70,6 +71,20 @@ public static class SlowStarts
             : $"let it finish and {onward}";
         return $"the new task keeps running, because it may be upgrading its data: {choice}, "
             + $"or interrupt it with \"swarmctl {back}\", which may leave data that the earlier version cannot read";
+    }
+
+    // The earlier spec runs the same program with the same settings, so it can read whatever the task has written.
+    private static bool DiffersOnlyInItsCheck(SwarmTask task, ServiceSpec? earlier)
+    {
+        if (earlier?.Task?.Container is not { } container || task.Spec.Container is null)
+        {
+            return false;
+        }
+
+        var withNewCheck = earlier.Task.Clone();
+        withNewCheck.Container.Healthcheck = task.Spec.Container.Healthcheck;
+        return !Equals(container.Healthcheck, task.Spec.Container.Healthcheck)
+            && NormalSpec.Equal(withNewCheck, task.Spec);
     }
 
     private static bool IsStarting(SwarmTask task)

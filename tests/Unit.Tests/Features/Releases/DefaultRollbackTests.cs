@@ -51,6 +51,18 @@ public sealed class DefaultRollbackTests
     }
 
     [Fact]
+    public async Task NewHealthCheckThatFails_IsRolledBackDespiteData_IfNothingElseHasChanged()
+    {
+        await _world.DeployAsync(Routed("good400:1").WithData());
+        await _world.PassAsync(400);
+
+        await _world.StartAsync(Routed("good400:1").WithData().Checked());
+        await _world.PassAsync(330);
+
+        Assert.Null(_world.Service("web").Spec.Task.Container.Healthcheck);
+    }
+
+    [Fact]
     public async Task ServiceWhoseRouteHasMoved_IsRolledBackWithoutIt()
     {
         var first = Routed("good:1");

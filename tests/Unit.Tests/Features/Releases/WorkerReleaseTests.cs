@@ -64,6 +64,25 @@ public sealed class WorkerReleaseTests() : VisitedWorldTest(new LastingContainer
     }
 
     [Theory]
+    [InlineData("crash20:2")]
+    [InlineData("crash60:2")]
+    [InlineData("crash140:2")]
+    public async Task RepetitionOfAReleaseThatFailedLate_FailsWhileTheCrashesGoOn(string image)
+    {
+        await World.DeployAsync(Spec("worker", "good:1"));
+        await World.DeployAsync(Spec("worker", image));
+        await World.PassAsync(310);
+        Assert.Equal(Outcome.Failed, World.History[^1].Outcome);
+
+        Assert.Equal(Outcome.Failed, (await World.DeployAsync(Spec("worker", image))).Outcome);
+        Assert.Equal(Outcome.Failed, (await World.DeployAsync(Spec("worker", image))).Outcome);
+
+        var fix = await World.DeployAsync(Spec("worker", "good:3"));
+        Assert.Equal(Outcome.Succeeded, fix.Outcome);
+        Assert.InRange(SecondsOf(fix), 0, 30);
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(3)]
     public async Task ReleaseThatFailedLate_IsNoRollbackTarget_NorAreItsRepetitions(int deployments)
