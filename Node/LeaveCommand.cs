@@ -22,7 +22,7 @@ internal static class LeaveCommand
                 var ended = await LeaveAsync(directory, result.GetValue(force), kind, result.GetValue(engine)!, cancellationToken);
                 await output.WriteLineAsync(ended is null
                     ? "Node left the cluster, which had removed it. It can now join as a new node."
-                    : $"Node left the cluster; {ended} of its tasks were stopped. "
+                    : $"Node left the cluster; {ended} of its tasks were stopped, and their volumes were kept. "
                         + "If this machine was a clone, the node is still the original's: do not remove it. "
                         + "Otherwise it is listed as DOWN until you run swarmctl node remove on a manager.");
                 if (StateDirectory.ImageDirectoryOf(directory) is var images && Directory.Exists(images))

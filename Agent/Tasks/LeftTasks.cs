@@ -7,12 +7,11 @@ namespace SwarmOrleans.Agent.Tasks;
 /// <summary>Tasks that are still running after their agent has stopped.</summary>
 public static class LeftTasks
 {
-    /// <summary>Stops and removes them, on a node whose agent will not come back.</summary>
+    /// <summary>Stops and removes them, on a node whose agent will not come back. Their volumes stay.</summary>
     /// <param name="executor">What runs them.</param>
     /// <param name="database">Where the agent has noted them.</param>
     /// <param name="filesDirectory">Where the files of their secrets and configs are.</param>
     /// <param name="time">Clock.</param>
-    /// <param name="keepsVolumes">Leaves their anonymous volumes.</param>
     /// <param name="cancellationToken">Gives up; those that are left can be removed later.</param>
     /// <returns>How many had not ended yet.</returns>
     /// <exception cref="TaskException">What runs them does not answer.</exception>
@@ -21,7 +20,6 @@ public static class LeftTasks
         ITaskDatabase database,
         string filesDirectory,
         TimeProvider time,
-        bool keepsVolumes,
         CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(executor);
@@ -31,11 +29,7 @@ public static class LeftTasks
 
         // No session will come, so no task that has yet to start does.
         worker.Adopt(firstSession: new TaskCompletionSource().Task);
-        if (keepsVolumes)
-        {
-            worker.KeepVolumes();
-        }
-
+        worker.KeepVolumes();
         return await worker.StopAsync(stopTasks: true, cancellationToken) is { } failure
             ? throw new TaskException($"tasks of this node may still run: {failure.Message}", isTemporary: true, inner: failure)
             : count;

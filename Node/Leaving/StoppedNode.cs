@@ -36,8 +36,7 @@ internal static class StoppedNode
         try
         {
             await OverlayNetworking.RestoreAsync(state.Path, time);
-            var ended = await LeftTasks.RemoveAsync(
-                executor, database, files, time, keepsVolumes: state.IsRemoved, cancellationToken);
+            var ended = await LeftTasks.RemoveAsync(executor, database, files, time, cancellationToken);
             if (executor is DockerExecutor docker)
             {
                 var options = new OverlayOptions { NodeId = "", StateDirectory = state.Path };

@@ -247,20 +247,18 @@ public sealed class WorkerTests : IDisposable
             _executor.FailNext("shutdown", new TaskException("no answer", isTemporary: true));
         }
 
-        var left = LeftTasks.RemoveAsync(
-            _executor, _database, "", _thread.Time, keepsVolumes: false, CancellationToken.None);
+        var left = LeftTasks.RemoveAsync(_executor, _database, "", _thread.Time, CancellationToken.None);
         _thread.Advance(TimeSpan.FromSeconds(11));
         Assert.True(left.IsCompleted);
         Assert.Equal("tasks of this node may still run: no answer", Assert.IsType<TaskException>(left.Exception?.InnerException).Message);
     }
 
     [Fact]
-    public void LeftTasksOfARemovedManager_KeepTheirVolumes_AndNoneStarts()
+    public void LeftTasks_KeepTheirVolumes_AndNoneStarts()
     {
         _database.Save([Assignments.Task("db", state: TaskState.Running), Assignments.Task("new")]);
 
-        _thread.Finish(LeftTasks.RemoveAsync(
-            _executor, _database, "", _thread.Time, keepsVolumes: true, CancellationToken.None));
+        _thread.Finish(LeftTasks.RemoveAsync(_executor, _database, "", _thread.Time, CancellationToken.None));
 
         Assert.Equal(["db", "new"], _executor.KeptVolumes.Distinct().Order());
         Assert.DoesNotContain(_executor.Calls, call => call.StartsWith("start", StringComparison.Ordinal));

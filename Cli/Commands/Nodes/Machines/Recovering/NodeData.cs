@@ -7,6 +7,8 @@ namespace SwarmOrleans.Cli.Commands.Nodes;
 internal sealed class NodeData(
     List<Node> lost, IReadOnlyList<LocalVolume> volumes, ListBackupsResponse backups, IReadOnlyList<Service> services)
 {
+    private IReadOnlyList<SwarmTask> Tasks { get; init; } = [];
+
     public static async Task<NodeData> ReadAsync(SwarmAccess swarm, List<Node> lost)
     {
         var volumes = await new LocalVolumeControl.LocalVolumeControlClient(swarm.Manager)
@@ -14,7 +16,9 @@ internal sealed class NodeData(
         var backups = await new BackupControl.BackupControlClient(swarm.Manager)
             .ListBackupsAsync(new ListBackupsRequest(), swarm.Options);
         var services = await swarm.Control.ListServicesAsync(new ListServicesRequest(), swarm.Options);
-        return new NodeData(lost, volumes.Volumes, backups, services.Services);
+        var onLostNodes = new ListTasksRequest { Filters = new() { NodeIds = { lost.Select(node => node.Id) } } };
+        var tasks = await swarm.Control.ListTasksAsync(onLostNodes, swarm.Options);
+        return new NodeData(lost, volumes.Volumes, backups, services.Services) { Tasks = tasks.Tasks };
     }
 
     /// <summary>A sentence for each volume or path of a node; none if it holds no data.</summary>
@@ -38,8 +42,14 @@ internal sealed class NodeData(
         var pinned = services
             .Where(service => service.Spec.Task?.Placement?.Constraints.Contains($"node.id=={node.Id}") == true)
             .Select(service => $"the files of service {service.Spec.Annotations.Name}, which runs only there");
+
+        // Outside a Compose project, only the task knows of an anonymous volume.
+        var anonymous = Tasks
+            .Where(task => task.NodeId == node.Id && task.Spec.Project is null && HasAnonymousVolume(task))
+            .Select(task => $"an anonymous volume of service {task.ServiceAnnotations?.Name}, which has no backup")
+            .Distinct();
         var held = names.Order(StringComparer.Ordinal).Select(name => $"{name}, {FateOf(name)}");
-        return [.. held, .. received, .. pinned];
+        return [.. held, .. received, .. pinned, .. anonymous];
 
         string FateOf(string name) => covered.Find(info => info.Volume == name) switch
         {
@@ -49,5 +59,12 @@ internal sealed class NodeData(
             _ when own.Exists(v => v.Name == name && v.State == LocalVolume.Types.State.Stale) => "an old copy",
             _ => "which has no backup",
         };
+    }
+
+    private static bool HasAnonymousVolume(SwarmTask task)
+    {
+        var mounts = task.Spec.Container?.Mounts ?? [];
+        return task.Status?.UnmountedVolumes.Count > 0
+            || mounts.Any(mount => mount is { Type: Mount.Types.Type.Volume, Source: "", Readonly: false });
     }
 }

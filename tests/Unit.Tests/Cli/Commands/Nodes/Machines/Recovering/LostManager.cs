@@ -62,6 +62,9 @@ internal sealed class LostManager(LostSwarm swarm, ModelMachine own) : Intercept
     public Task<ListServicesResponse> ListServices(ListServicesRequest request, ServerCallContext context) =>
         Task.FromResult(new ListServicesResponse { Services = { swarm.Services } });
 
+    public Task<ListTasksResponse> ListTasks(ListTasksRequest request, ServerCallContext context) =>
+        Task.FromResult(new ListTasksResponse { Tasks = { swarm.Tasks } });
+
     public Task<ListBackupsResponse> ListBackups(ListBackupsRequest request, ServerCallContext context)
     {
         var response = new ListBackupsResponse { IsRecovering = swarm.IsStuck || swarm.DownloadPolls > 0 };

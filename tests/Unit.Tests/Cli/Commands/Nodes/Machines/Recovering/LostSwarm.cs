@@ -23,6 +23,8 @@ internal sealed class LostSwarm(int size) : IDisposable
 
     public List<Service> Services { get; } = [];
 
+    public List<SwarmTask> Tasks { get; } = [];
+
     public List<BackupInfo> Backups { get; } = [];
 
     /// <summary>The time of the target's last WAL upload.</summary>

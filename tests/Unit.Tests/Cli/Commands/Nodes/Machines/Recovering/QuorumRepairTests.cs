@@ -50,6 +50,19 @@ public sealed class QuorumRepairTests
     }
 
     [Fact]
+    public async Task Repair_KeepsAManagerWithAnAnonymousVolume()
+    {
+        using var swarm = await FiveAsync();
+        swarm.Lose("m1", "m2", "m3");
+        var status = new SwarmTaskStatus { UnmountedVolumes = { "/data" } };
+        swarm.Tasks.Add(new SwarmTask { NodeId = "m2", Spec = new TaskSpec(), Status = status });
+
+        await swarm.RepairAsync();
+
+        Assert.Equal(["m1", "m3"], swarm.Model.Machines.Where(m => m.IsRemoved).Select(m => m.Name));
+    }
+
+    [Fact]
     public async Task Repair_FindsAManagerThatOnlyTheSwarmHasNamed()
     {
         using var swarm = await FiveAsync();
