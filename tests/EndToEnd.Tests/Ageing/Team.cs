@@ -89,7 +89,7 @@ internal sealed partial class Team(TestLab lab)
         await lab.Swarm.CtlAsync("backup", "verify");
         await UntilBetweenJobsAsync();
         var runs = (await Client.ShellAsync("swarmctl service inspect shop_dump | grep ' Run '")).Lines();
-        Assert.All(runs, run => Assert.Contains("SUCCEEDED", run));
+        Assert.All(runs, run => Assert.True(run.Contains("SUCCEEDED", StringComparison.Ordinal), run));
 
         // The set-up takes a few minutes.
         var due = (int)TimeProvider.System.GetElapsedTime(_start).TotalMinutes - 3;
