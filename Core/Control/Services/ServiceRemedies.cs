@@ -71,7 +71,8 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
             SlotObstacle.ClosedPorts => new([], RouteProblems.CorrectPort),
             SlotObstacle.VolumeLock => new([], Remedy.Manual("wait until that operation has ended")),
             SlotObstacle.Unconfirmed => new([], Remedy.Manual($"wait until {view.NodeName(slot.Task.NodeId)} is up")),
-            _ when lost is not null => OfLostNode(lost),
+            _ when lost is not null => OfLostNode(
+                lost, Remedy.Do("start it on another node", Start).If(TaskPhases.IsStranded(slot!.Task))),
             SlotObstacle.EngineUnresponsive => new(
                 [], MachineRemedies.ReviveEngine(view.Find<Node>(slot.Task.NodeId), view.NodeName(slot.Task.NodeId))),
             _ => new([], Remedy.Manual($"remove the obstacle that {Explain} names")),

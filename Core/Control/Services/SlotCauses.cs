@@ -26,6 +26,8 @@ internal static class SlotCauses
                 $"the engine on {node} is not responding, so the state of its task is unknown",
             _ when isOnDownNode && !hadEnded && slot.IsFinal && view.Find<Node>(task.NodeId) is null =>
                 "its node was removed, and the restart policy starts no other task",
+            _ when isOnDownNode && TaskPhases.IsStranded(task) =>
+                $"node {node} is down, and the restart policy starts no other task",
             _ when isOnDownNode && !hadEnded => $"node {node} is down",
             SlotObstacle.Unconfirmed => TaskPhases.WhyUnconfirmed(view.Find<Node>(task.NodeId)!),
             SlotObstacle.Predecessor or SlotObstacle.StartCommand => null,

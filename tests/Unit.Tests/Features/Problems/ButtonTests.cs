@@ -126,6 +126,20 @@ public sealed class ButtonTests : RemedyTest
     }
 
     [Fact]
+    public async Task BelowReplicas_StartOnAnotherNode()
+    {
+        Swarm.AreDownNodesSilent = true;
+        AddNode("b");
+        await CreateAsync("good:1 --restart-condition none");
+        var lost = Swarm.Serving("web").Single().NodeId;
+        SetState(lost, NodeStatus.Types.State.Down);
+
+        await RemedyAsync("start it on another node", choice: 1);
+
+        Assert.NotEqual(lost, Swarm.Serving("web").Single().NodeId);
+    }
+
+    [Fact]
     public async Task BelowReplicas_Scale()
     {
         AddNode("b");

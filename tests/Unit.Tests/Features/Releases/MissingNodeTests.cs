@@ -94,6 +94,7 @@ public sealed class MissingNodeTests : FrontEndTest
     public async Task MigrationThatIsLostWithItsNode_FailsItsRelease_AndRunsElsewhereInTheNext()
     {
         Swarm.Containers = new LastingContainers();
+        Swarm.AreDownNodesSilent = true;
         var file = Path.Combine(StateDirectory, "compose.yaml");
         await File.WriteAllTextAsync(
             file,

@@ -49,6 +49,9 @@ internal sealed class ReleaseWorld
     /// <summary>If set, it runs the tasks, and they restart in place.</summary>
     public LastingContainers? Containers { get; set; }
 
+    /// <summary>The tasks of a node that is down report nothing, not even their shutdown.</summary>
+    public bool AreDownNodesSilent { get; set; }
+
     /// <summary>If set, it is called every second, and returns what the proxies report by a service's id.</summary>
     public Func<Func<string, ReportedRequests>>? Visit { get; set; }
 
@@ -239,7 +242,7 @@ internal sealed class ReleaseWorld
 
     private void Obey(SwarmTask task)
     {
-        var isSilent = Containers is not null && View.Find<Node>(task.NodeId) is { } node && TaskFacts.IsDown(node);
+        var isSilent = AreDownNodesSilent && View.Find<Node>(task.NodeId) is { } node && TaskFacts.IsDown(node);
         if (task.Observed() is < TaskState.Assigned or > TaskState.Running || isSilent)
         {
             return;
