@@ -56,16 +56,17 @@ internal sealed class AgreementChecker(Func<StoreView> current, TimeProvider tim
             yield return $"{ready} slots serve, and the explanation counts {explained}";
         }
 
+        // Waits and releases leave out the slots without a node (UPD-31).
         var progress = new RolloutProgress(assessment);
+        var awaited = service.IsJob() ? progress : RolloutProgress.AfterChange(assessment, isUnchanged: true);
         var isReleased = IsReleased(view, service, now);
-        var isDone = progress.Done >= progress.Wanted && progress.Slots.All(progress.IsDone);
 
         // A release also waits until a container that was restarted in place has run steadily.
-        var isSteady = progress.Slots.All(
+        var isSteady = awaited.Slots.All(
             slot => slot.Phase != SlotPhase.Ready || slot.Task.Lifecycle() is not { ConsecutiveFailures: > 0 });
-        if (isReleased != (isDone && isSteady))
+        if (isReleased != (IsDone(awaited) && isSteady))
         {
-            yield return $"a wait counts {progress.Done} of {progress.Wanted}, and a release's success is {isReleased}";
+            yield return $"a wait counts {awaited.Done} of {awaited.Wanted}, and a release's success is {isReleased}";
         }
 
         if (service.IsJob() || service.IsStopped() || service.Canary is not null)
@@ -80,12 +81,15 @@ internal sealed class AgreementChecker(Func<StoreView> current, TimeProvider tim
         }
 
         var isHealthy = IsHealthy(view, service, now);
-        var mustBeHealthy = isDone && progress.Exited is null && service.Wait() is null;
+        var mustBeHealthy = IsDone(progress) && progress.Exited is null && service.Wait() is null;
         if (isHealthy ? (ulong)ready < progress.Wanted : mustBeHealthy)
         {
             yield return $"{ready} of {progress.Wanted} slots serve, and its health as a dependency is {isHealthy}";
         }
     }
+
+    private static bool IsDone(RolloutProgress progress) =>
+        progress.Done >= progress.Wanted && progress.Slots.All(progress.IsDone);
 
     // Independent of the code under test.
     private static bool Serves(StoreView view, Service service, SwarmTask task) =>
