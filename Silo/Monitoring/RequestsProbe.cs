@@ -1,6 +1,7 @@
 using Orleans;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Problems;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Routes;
 using SwarmOrleans.GrainInterfaces;
 using SwarmOrleans.Orchestration.Releases;
@@ -49,7 +50,7 @@ internal sealed class RequestsProbe(ISwarmStore store, Func<IGrainFactory?> grai
                 && RouteProblems.OfRequests(view, service, route, intervals, now, wasFailing) is { } symptom)
             {
                 _failing[route.Name] = intervals;
-                symptoms.Add(symptom);
+                symptoms.Add(ReleaseProblems.WithRollback(symptom, view, service, now));
             }
         }
 

@@ -95,6 +95,15 @@ public static class ReleaseProblems
         return target is null || UndoneMigrations.MissingFor(view, target).Any() ? null : target;
     }
 
+    /// <summary>A failing route's problem, with a rollback if a release that has no verdict may be the cause.</summary>
+    public static Symptom WithRollback(Symptom symptom, StoreView view, Service service, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(symptom);
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(service);
+        return symptom with { Candidates = [.. symptom.Candidates, UndoUntested(view, service, now)] };
+    }
+
     internal static Remedy GoBack(StoreView view, string stack, bool hasChangesToUndo, DateTimeOffset now)
     {
         var target = hasChangesToUndo ? RollbackTargetOf(view, stack) : null;
@@ -103,8 +112,8 @@ public static class ReleaseProblems
             .RollingBackTo(view, target, now);
     }
 
-    /// <summary>Undoes the last release if it still runs, or has changed the service untested.</summary>
-    internal static Remedy UndoUntested(StoreView view, Service service, DateTimeOffset now)
+    // Undoes the last release if it still runs, or has changed the service untested.
+    private static Remedy UndoUntested(StoreView view, Service service, DateTimeOffset now)
     {
         var stack = service.Spec.Annotations.Labels.GetValueOrDefault(StackLabels.Stack, "");
         if (view.ReleasesOf(stack) is [.., { Outcome: Outcome.Running, IsForRun: false, RollbackTo: 0 } running])

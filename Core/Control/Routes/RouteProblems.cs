@@ -1,7 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Problems;
-using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Releases;
 using SwarmOrleans.Store;
@@ -92,9 +91,8 @@ public static class RouteProblems
         var requests = RemedyActions.ShowFailedRequests(service, route);
         var remedy = Remedy.Manual($"fix the errors that \"{requests.Command()}\" shows")
             .Showing(requests, "fix the errors");
-        var rollback = ReleaseProblems.UndoUntested(view, service, now);
         var subject = ProblemObjects.Of(service, route);
-        return new Symptom(ProblemKinds.RouteFailing, Severity.Critical, subject, cause, remedy, rollback)
+        return new Symptom(ProblemKinds.RouteFailing, Severity.Critical, subject, cause, remedy)
         {
             Id = $"{ProblemKinds.RouteFailing}/{route.Name}",
             CausedBy =

@@ -43,7 +43,7 @@ internal static class TaskFailures
 
         if (task is not null && TaskPhases.IsStranded(task))
         {
-            return $"a task's node was still down at {limit}; deploy again to run it on another";
+            return $"a task was not ready within {limit}: its node is down; deploy again to run it on another";
         }
 
         var hasNode = task?.Observed() >= TaskState.Assigned;

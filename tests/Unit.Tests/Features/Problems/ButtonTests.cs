@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Access;
 using SwarmOrleans.Control.Backups;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Routes;
 using SwarmOrleans.Orchestration.Releases;
 using SwarmOrleans.Silo.Planning;
@@ -56,7 +57,8 @@ public sealed class ButtonTests : RemedyTest
         {
             var service = Swarm.Service("web");
             var requests = new RequestInterval(Now, 10, Swarm.Images("web") == "good:1" ? 0 : 10);
-            return RouteProblems.OfRequests(View, service, service.Spec.Routes[0], [requests], Now) is { } s ? [s] : [];
+            var symptom = RouteProblems.OfRequests(View, service, service.Spec.Routes[0], [requests], Now);
+            return symptom is null ? [] : [ReleaseProblems.WithRollback(symptom, View, service, Now)];
         };
 
         var problem = await RemedyAsync("go back to release 1", choice: 1);

@@ -113,7 +113,7 @@ public sealed class MissingNodeTests : FrontEndTest
         var lostNode = View.Tasks.OfService(Swarm.Service("migrate").Id).Single().NodeId;
         SetState(lostNode, NodeState.Down);
         await PassAsync(320);
-        Assert.Contains("node was still down", Swarm.History[^1].Reason, StringComparison.Ordinal);
+        Assert.Contains("its node is down", Swarm.History[^1].Reason, StringComparison.Ordinal);
 
         Assert.True((await RunAsync(up)).IsAccepted);
         await PassAsync(90);
