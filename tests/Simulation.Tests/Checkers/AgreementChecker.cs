@@ -56,7 +56,7 @@ internal sealed class AgreementChecker(Func<StoreView> current, TimeProvider tim
             yield return $"{ready} slots serve, and the explanation counts {explained}";
         }
 
-        // Waits and releases leave out the slots without a node (UPD-31).
+        // Waits, releases and dependants leave out the slots without a node (UPD-31).
         var progress = new RolloutProgress(assessment);
         var awaited = service.IsJob() ? progress : RolloutProgress.AfterChange(assessment, isUnchanged: true);
         var isReleased = IsReleased(view, service, now);
@@ -82,7 +82,7 @@ internal sealed class AgreementChecker(Func<StoreView> current, TimeProvider tim
 
         var isHealthy = IsHealthy(view, service, now);
         var mustBeHealthy = IsDone(progress) && progress.Exited is null && service.Wait() is null;
-        if (isHealthy ? (ulong)ready < progress.Wanted : mustBeHealthy)
+        if (isHealthy ? (ulong)ready < awaited.Wanted : mustBeHealthy)
         {
             yield return $"{ready} of {progress.Wanted} slots serve, and its health as a dependency is {isHealthy}";
         }

@@ -25,6 +25,10 @@ internal sealed class UpdateBudgetChecker : IChecker
         {
             down.Remove(slot);
         }
+        else if (old is { NodeId: "" } && now is { NodeId.Length: > 0, Slot: > 0 })
+        {
+            FollowDisplacement(state, now, down);
+        }
         else if (now is { Lost: true } && old is { Lost: false })
         {
             Forget(state, service, down);
@@ -44,6 +48,29 @@ internal sealed class UpdateBudgetChecker : IChecker
             if (isStopped)
             {
                 CheckBudget(service, down);
+            }
+        }
+    }
+
+    // A slot without a node may get the room that the update has freed. The two then change parts (UPD-31).
+    private static void FollowDisplacement(
+        ClusterState state, SwarmTask placed, Dictionary<(ulong Slot, string NodeId), string> down)
+    {
+        if (down.ContainsKey((placed.Slot, "")) || IsServed(state, placed))
+        {
+            return;
+        }
+
+        foreach (var (slot, stoppedId) in down)
+        {
+            var tasks = state.OfService(placed.ServiceId).Where(task => task.Slot == slot.Slot).ToList();
+            var hasFreedTheNode = tasks.Exists(task => task.Id == stoppedId && task.NodeId == placed.NodeId);
+            var hasNode = tasks.Exists(task => task.DesiredState <= TaskState.Running && task.NodeId.Length > 0);
+            if (hasFreedTheNode && !hasNode)
+            {
+                down.Remove(slot);
+                down[(placed.Slot, "")] = stoppedId;
+                return;
             }
         }
     }
