@@ -96,6 +96,16 @@ internal sealed class UpdateBudgetChecker : IChecker
         {
             down.Remove(slot);
         }
+
+        // The update skips a slot whose node has died under its stopping task, while no other takes it (UPD-31).
+        foreach (var stopped in state.OfService(service.Id).Where(task => down.ContainsValue(task.Id)).ToList())
+        {
+            var isDown = state.Nodes.GetValueOrDefault(stopped.NodeId)?.Status.State == NodeStatus.Types.State.Down;
+            if (isDown && !wanted.Exists(task => task.Slot == stopped.Slot && task.NodeId.Length > 0))
+            {
+                down.Remove((stopped.Slot, ""));
+            }
+        }
     }
 
     private static bool IsOutOfDate(ClusterState state, Service service, SwarmTask task) =>
