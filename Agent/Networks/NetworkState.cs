@@ -111,6 +111,9 @@ internal sealed class NetworkState
     public bool IsListedAsOpen(string taskId) =>
         (_withdrawn.GetValueOrDefault(taskId) ?? _tasks.GetValueOrDefault(taskId))?.IsOpen == true;
 
+    /// <summary>The withdrawn tasks that the managers still list as backends.</summary>
+    public IEnumerable<NetworkTask> Disputed => _withdrawn.Values.Where(task => task.IsOpen || task.IsStandby);
+
     public NodeAvoidance AvoidanceOf(string nodeId) => _avoided.GetValueOrDefault(nodeId);
 
     /// <summary>True if that is a change.</summary>
@@ -151,7 +154,9 @@ internal sealed class NetworkState
     }
 
     /// <summary>The managers' view of the task counts again. True if that is a change.</summary>
-    public bool Readmit(string taskId)
+    /// <param name="taskId">The task.</param>
+    /// <param name="isRunning">Its node has confirmed that it runs.</param>
+    public bool Readmit(string taskId, bool isRunning = false)
     {
         if (!_withdrawn.Remove(taskId, out var listed))
         {
@@ -159,7 +164,7 @@ internal sealed class NetworkState
         }
 
         // Only a container that restarts in place comes back without an update from the managers.
-        if (listed.Starts > 0)
+        if (isRunning || listed.Starts > 0)
         {
             SetTask(taskId, listed);
         }

@@ -194,6 +194,8 @@ public sealed partial class OverlayNetworking
         await UntilAsync(() => Connections.CountIncoming(processId) == 0, DrainTimeout, cancellationToken);
     }
 
+    private bool IsServing(string taskId) => _processes.GetValueOrDefault(taskId) > 0 && _state.IsLocalBackend(taskId);
+
     private static async Task ReportAsync(string what, Task work)
     {
         try

@@ -181,6 +181,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
                 {
                     lastCheck = Time.GetTimestamp();
                     hasChanged |= await CheckAsync(isQuiet: !hasChanged, cancellationToken);
+                    await (_router.Peers?.Removal.InquireAsync(_state.ListDisputed()) ?? Task.CompletedTask);
                 }
 
                 await (hasChanged ? ApplyAsync(cancellationToken) : Task.CompletedTask);
@@ -263,6 +264,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         await (OnBackends?.Invoke(plan.Open, plan.Change?.OpenedOrClosed, cancellationToken) ?? Task.CompletedTask);
         await _router.Resets.Marked.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _router.Peers?.Removal.HasRequests = HasRequests;
+        _router.Peers?.Removal.IsServing = IsServing;
         _router.Peers?.Removal.AvoidNode = AvoidNodeAsync;
         _router.Peers?.Removal.Lost = plan.Lost;
         _router.Peers?.Removal.Open = plan.Open;

@@ -85,7 +85,17 @@ internal sealed class OverlayState(string nodeId, Action changed)
 
     /// <summary>Readmits a task of another node, if the sender is that node's router.</summary>
     public void Readmit(string taskId, string sender) =>
-        Change(() => TaskOf(sender, taskId) is not null && _state.Readmit(taskId));
+        Change(() => TaskOf(sender, taskId) is not null && _state.Readmit(taskId, isRunning: true));
+
+    /// <summary>The withdrawn tasks of other nodes that the managers still list, with their nodes' numbers.</summary>
+    public List<(string TaskId, uint Node)> ListDisputed() => Read((state, _) => state.Disputed
+        .Where(task => task.NodeId != nodeId && state.Nodes.ContainsKey(task.NodeId))
+        .Select(task => (task.Id, state.Nodes[task.NodeId].Number))
+        .ToList());
+
+    /// <summary>True if the task is on this node, and is a backend or a standby here.</summary>
+    public bool IsLocalBackend(string taskId) => Read((state, _) => _tasks.ContainsKey(taskId)
+        && state.Tasks.GetValueOrDefault(taskId) is { IsOpen: true } or { IsStandby: true });
 
     /// <summary>The standalone containers that use the addresses of a local task.</summary>
     public void SetStandalone(string taskId, StandaloneContainers containers) => Change(() => _state.SetStandalone(taskId, containers));

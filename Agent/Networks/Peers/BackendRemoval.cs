@@ -21,6 +21,9 @@ internal sealed class BackendRemoval : IDisposable
     private const byte Readmitted = (byte)'#';
     private const byte Busy = (byte)'~';
 
+    // It asks whether a dropped task runs. Agents before 0.6.0 ignore it.
+    private const byte Inquiry = (byte)'*';
+
     // It carries a node's id. Agents that do not probe ignore it, since they could not tell when it has ended.
     private const byte ShuttingDown = (byte)'>';
 
@@ -64,6 +67,9 @@ internal sealed class BackendRemoval : IDisposable
     /// <summary>Whether this node's proxy has requests in flight to a task.</summary>
     public Func<string, bool>? HasRequests { get; set; }
 
+    /// <summary>Whether a task runs on this node, and is not withdrawn.</summary>
+    public Func<string, bool>? IsServing { get; set; }
+
     /// <summary>The tasks that are backends in this node's router.</summary>
     public IReadOnlySet<string> Open
     {
@@ -104,6 +110,18 @@ internal sealed class BackendRemoval : IDisposable
     /// <summary>Tells the nodes to avoid this one, until they confirm or until the timeout.</summary>
     public Task AnnounceShutdownAsync(string nodeId, IEnumerable<uint> nodes, CancellationToken cancellationToken) =>
         RepeatAsync(ShuttingDown, nodeId, nodes, TimeSpan.Zero, cancellationToken);
+
+    /// <summary>
+    /// Asks each node once whether its dropped task runs. The news of a restart may have been lost, or that of the exit
+    /// may have come from a clone of the node.
+    /// </summary>
+    public async Task InquireAsync(IEnumerable<(string TaskId, uint Node)> dropped)
+    {
+        foreach (var (taskId, node) in dropped)
+        {
+            await _socket.SendAsync([Inquiry, .. Encoding.ASCII.GetBytes(taskId)], Mesh.Hop(node));
+        }
+    }
 
     public void Dispose() => _socket.Dispose();
 
@@ -192,6 +210,10 @@ internal sealed class BackendRemoval : IDisposable
         {
             Readmit?.Invoke(taskId, from);
             await _socket.SendAsync([Readmitted, .. Encoding.ASCII.GetBytes(taskId)], from);
+        }
+        else if (kind == Inquiry && IsServing?.Invoke(taskId) == true)
+        {
+            await _socket.SendAsync([Restarted, .. Encoding.ASCII.GetBytes(taskId)], from);
         }
         else if (kind == ShuttingDown)
         {

@@ -84,6 +84,36 @@ public sealed class OverlayStateTests
     }
 
     [Theory]
+    [InlineData(true, "10.1.0.5", "10.1.0.6")]
+    [InlineData(false, "10.1.0.5")]
+    public void DroppedTaskThatManagersStillList_Returns_IfItsNodeSaysThatItRuns(bool runs, params string[] expected)
+    {
+        using var thread = new VirtualThread();
+        var links = new PeerLinks(thread.Time);
+        using var here = new BackendRemoval(links.Join(1), thread.Time, _state.Withdraw) { Readmit = _state.Readmit };
+        using var there = new BackendRemoval(links.Join(2), thread.Time, (_, _) => { }) { IsServing = _ => runs };
+        _state.Withdraw("t2", Mesh.Hop(2));
+
+        thread.Finish(here.InquireAsync(_state.ListDisputed()));
+        thread.Advance(3 * links.Latency);
+
+        AssertBackends(_state, expected);
+        Assert.Equal(runs, _state.ListDisputed().Count == 0);
+    }
+
+    [Fact]
+    public void WithdrawnLocalTask_IsNotConfirmedToOtherNodes()
+    {
+        Assert.True(_state.IsLocalBackend("t1"));
+        Assert.False(_state.IsLocalBackend("t2"));
+
+        _state.Withdraw("t1");
+
+        Assert.False(_state.IsLocalBackend("t1"));
+        Assert.Empty(_state.ListDisputed());
+    }
+
+    [Theory]
     [InlineData(true, "10.1.0.5")]
     [InlineData(false, "10.1.0.6")]
     public void UnhealthyTaskOfAProject_IsABackend_OnlyWhileNoneIsHealthy(bool isOtherHealthy, string expected)
