@@ -106,7 +106,9 @@ public static class ServiceReconciler
         var slots = ScaleStep.Run(work, SlotView.Of(work));
         var version = work.SpecVersion;
         UpdateStep.Run(work, slots);
-        if (DrainStep.Run(work, slots) && work.SpecVersion == version)
+
+        // A move can end a turn of the update, which lets the next slot move.
+        for (var left = slots.Count; DrainStep.Run(work, slots) && work.SpecVersion == version && left > 0; left--)
         {
             // What was moved runs the present spec elsewhere: the update has that much less to do. A spec that was just put back begins its own turn.
             UpdateStep.Run(work, SlotView.Of(work));
