@@ -10,8 +10,25 @@ internal sealed class ChangeRecorder(ManagerHistory history, ISwarmStore store)
 {
     private const int MinorChangesPerMinute = 200;
 
+    // Lower than that of any exit, so that a row which exists does not count the event again.
+    private const ulong EarliestVersion = 1;
+
     private long _minute;
     private int _minorChanges;
+
+    /// <summary>Records the exits that were applied before this manager followed the changes, as at its start.</summary>
+    public async Task BeginAsync(StoreView view)
+    {
+        // Only a row on the disk keeps an exit from being counted twice.
+        await history.Timeline.FlushAsync();
+        var exits = StoreEvents.LastExits(view, history.Timeline.Now);
+        foreach (var exit in exits)
+        {
+            exit.Version = EarliestVersion;
+        }
+
+        history.Timeline.Record(exits);
+    }
 
     public void Record(ChangeBatch batch)
     {

@@ -18,7 +18,7 @@ internal sealed class HistoryUpkeep(
 
     public Task RunAsync(CancellationToken cancellationToken) => LoopGroup.RunAsync(
         cancellationToken,
-        stop => store.FollowAsync(_ => { }, Record, stop),
+        stop => store.FollowAsync(BeginAsync, RecordAsync, stop),
         stop => RepeatAsync(TimeSpan.FromSeconds(1), () => history.Timeline.RunAsync(stop), stop),
         stop => RepeatAsync(ProblemInterval, RecordProblemsAsync, stop),
         stop => RepeatAsync(PullInterval, copies.PullAsync, stop),
@@ -26,7 +26,19 @@ internal sealed class HistoryUpkeep(
         stop => RepeatAsync(TrimInterval, history.Timeline.TrimAsync, stop),
         stop => RepeatAsync(TrimInterval, history.Minutes.TrimAsync, stop));
 
-    private void Record(ChangeBatch batch)
+    private async Task BeginAsync(StoreView view)
+    {
+        try
+        {
+            await _changes.BeginAsync(view);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            history.Timeline.Report($"the last exits cannot be recorded: {e.Message}");
+        }
+    }
+
+    private Task RecordAsync(ChangeBatch batch)
     {
         try
         {
@@ -36,6 +48,8 @@ internal sealed class HistoryUpkeep(
         {
             history.Timeline.Report($"a change cannot be recorded: {e.Message}");
         }
+
+        return Task.CompletedTask;
     }
 
     private async Task RecordProblemsAsync()

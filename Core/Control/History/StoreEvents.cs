@@ -14,6 +14,10 @@ public static class StoreEvents
         change.Kind is ObjectKind.Network or ObjectKind.Secret or ObjectKind.Config
         && change.Action != ChangeAction.Update;
 
+    /// <summary>The last exit of each container that restarts in place.</summary>
+    public static List<TimelineEvent> LastExits(StoreView view, Timestamp now) =>
+        [.. view.All<SwarmTask>().Select(task => TaskEvents.LastExitOf(task, view, now)).OfType<TimelineEvent>()];
+
     /// <summary>Most changes have none.</summary>
     public static IEnumerable<TimelineEvent> Of(in StoreChange change, StoreView view, Timestamp now)
     {

@@ -29,6 +29,20 @@ internal static class TaskEvents
         return events;
     }
 
+    /// <summary>The last exit of a container that restarts in place; null if it has no plausible time.</summary>
+    public static TimelineEvent? LastExitOf(SwarmTask task, StoreView view, Timestamp now)
+    {
+        var exit = task.Lifecycle()?.LastExit;
+        if (task.ServiceId.Length == 0 || exit is null || !TimelineEvents.Plausible(exit.Time, now).Equals(exit.Time))
+        {
+            return null;
+        }
+
+        var happened = OfExit(exit, view.NodeName(task.NodeId), exit.Time);
+        happened.TaskId = task.Id;
+        return happened.Of(task.ServiceId, task.ServiceAnnotations).On(view.Find<Node>(task.NodeId));
+    }
+
     private static IEnumerable<TimelineEvent> Describe(SwarmTask old, SwarmTask task, string node, Timestamp time)
     {
         var exit = task.Lifecycle()?.LastExit;

@@ -50,6 +50,25 @@ public sealed class TimelineTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task ExitThatWasAppliedBeforeTheStart_IsRecorded_Once()
+    {
+        var version = await CreateTaskAsync();
+        await ExitAsync(11);
+        await _own.RecordAsync(version);
+        await new ChangeRecorder(_own.History, _world.Store).BeginAsync(_world.Store.Current);
+        await ExitAsync(12);
+
+        for (var start = 0; start < 2; start++)
+        {
+            await RestartAsync();
+            await new ChangeRecorder(_own.History, _world.Store).BeginAsync(_world.Store.Current);
+        }
+
+        Assert.Equal(
+            ["1 a task exited on n1: exit status 11", "1 a task exited on n1: exit status 12"], await _own.ListAsync());
+    }
+
+    [Fact]
     public async Task ExitsWithoutAManager_AreCounted_WithoutAGuessAtTheirStatus()
     {
         var version = await CreateTaskAsync();
