@@ -73,19 +73,14 @@ public static class DataWarnings
         }
 
         var dropped = view.Tasks.OfService(service.Id)
-            .Where(task => AnonymousPathsOf(task).Any() && SpecFacts.IsReplaced(task, change.NewSpec))
-            .SelectMany(AnonymousPathsOf);
+            .Where(task => AnonymousMounts.PathsOf(task).Any() && SpecFacts.IsReplaced(task, change.NewSpec))
+            .SelectMany(AnonymousMounts.PathsOf);
         foreach (var path in dropped.Distinct())
         {
             yield return $"{path} in {change.Name} is an anonymous volume, so new tasks start without "
                 + "its data, which is deleted with the old containers; to keep data, mount a named volume";
         }
     }
-
-    private static IEnumerable<string> AnonymousPathsOf(SwarmTask task) => (task.Spec.Container?.Mounts ?? [])
-        .Where(mount => mount is { Type: Mount.Types.Type.Volume, Source.Length: 0, Readonly: false })
-        .Select(mount => mount.Target)
-        .Concat(task.Status?.UnmountedVolumes ?? []);
 
     private static IEnumerable<string> OfSkippedRun(StoreView view, StackChange change, Release target)
     {

@@ -1,5 +1,6 @@
 using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration.Objects;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
 
@@ -45,7 +46,8 @@ internal sealed class NodeData(
 
         // Outside a Compose project, only the task knows of an anonymous volume.
         var anonymous = Tasks
-            .Where(task => task.NodeId == node.Id && task.Spec.Project is null && HasAnonymousVolume(task))
+            .Where(task => task.NodeId == node.Id && task.Spec.Project is null)
+            .Where(task => AnonymousMounts.PathsOf(task).Any())
             .Select(task => $"an anonymous volume of service {task.ServiceAnnotations?.Name}, which has no backup")
             .Distinct();
         var held = names.Order(StringComparer.Ordinal).Select(name => $"{name}, {FateOf(name)}");
@@ -59,12 +61,5 @@ internal sealed class NodeData(
             _ when own.Exists(v => v.Name == name && v.State == LocalVolume.Types.State.Stale) => "an old copy",
             _ => "which has no backup",
         };
-    }
-
-    private static bool HasAnonymousVolume(SwarmTask task)
-    {
-        var mounts = task.Spec.Container?.Mounts ?? [];
-        return task.Status?.UnmountedVolumes.Count > 0
-            || mounts.Any(mount => mount is { Type: Mount.Types.Type.Volume, Source: "", Readonly: false });
     }
 }
