@@ -7,6 +7,8 @@ namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 /// <summary>Backs up, restores and undoes, and tells the ledgers what the swarm has announced.</summary>
 internal sealed partial class Backups(TestLab lab, Operator @operator, Store[] stores, History history)
 {
+    private static readonly TimeSpan LongestBackup = TimeSpan.FromSeconds(30);
+
     private readonly HashSet<string> _knownRestores = [];
     private string? _lastRestore;
 
@@ -19,6 +21,23 @@ internal sealed partial class Backups(TestLab lab, Operator @operator, Store[] s
         Directory.CreateDirectory(Target);
         string[] flags = isContinuous ? ["--continuous"] : [];
         await lab.Swarm.CtlAsync(["backup", "enable", Target, "--password-file", password, .. flags]);
+    }
+
+    /// <summary>restic's locks outlive a power cut by 30 minutes, which no campaign waits.</summary>
+    public void RemoveAbandonedLocks()
+    {
+        var oldest = TimeProvider.System.GetUtcNow().UtcDateTime - LongestBackup;
+        var folders = Directory.Exists(Target)
+            ? new DirectoryInfo(Target).GetDirectories("locks", SearchOption.AllDirectories)
+            : [];
+        foreach (var file in folders.SelectMany(folder => folder.GetFiles()))
+        {
+            if (file.Exists && file.LastWriteTimeUtc < oldest)
+            {
+                history.Note($"the power cut has left a lock in repository {file.Directory!.Parent!.Name}");
+                file.Delete();
+            }
+        }
     }
 
     public Task<bool> RestoreAsync() => @operator.RunAsync($"backup restore {Project.Name}");

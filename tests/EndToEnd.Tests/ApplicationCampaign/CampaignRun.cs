@@ -175,6 +175,11 @@ internal sealed class CampaignRun : IDisposable
         await fault;
         _calmSince = TimeProvider.System.GetUtcNow();
 
+        if (step.CutsPower)
+        {
+            Backups.RemoveAbandonedLocks();
+        }
+
         await _releases.ReadHistoryAsync();
         var isDeployment = step.Command is CommandKind.Release or CommandKind.Rollback;
         if (hasSucceeded && isDeployment && step.Fault == FaultKind.None)

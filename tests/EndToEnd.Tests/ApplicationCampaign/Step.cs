@@ -77,5 +77,8 @@ internal sealed record Step
     public bool MustRestore { get; init; }
 
     /// <summary>Whether the fault lasts long enough for an outage of two minutes.</summary>
+    public bool CutsPower => Fault is FaultKind.PowerCut or FaultKind.PowerCutEverywhere
+        || Command is CommandKind.LoseQuorum or CommandKind.ReplaceMachine;
+
     public bool IsLong => FaultDuration > TimeSpan.FromMinutes(2);
 }
