@@ -87,6 +87,21 @@ public sealed class RestorePlanTests
         });
 
     [Fact]
+    public void VolumeWithoutItsFormerIdentity_IsNotCalledIntact() => Project.Run(async project =>
+    {
+        await LastRowsAsync(project);
+        var node = project.NodeOf(Project.Uploads);
+        project.World.LocalVolumes.Identities.Remove((node, Project.Uploads));
+        var copy = project.View.LocalVolumes.Copy(node, Project.Uploads)!;
+        var anew = new StoreTransaction().Update(new VolumeCopy(copy) { Identity = null, Expected = null });
+        await project.Shop.Get<ISwarmStore>().CommitAsync(anew, CancellationToken.None);
+
+        var whole = await project.Commands.PlanAsync("backup restore shop");
+
+        Assert.Contains(whole[0].Plan.Warnings, warning => warning.EndsWith("add --only uploads"));
+    });
+
+    [Fact]
     public void Only_RestoresTheDatabase_AndKeepsTheUploads() => Project.Run(async project =>
     {
         var rows = await LastRowsAsync(project);

@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Backups;
@@ -22,7 +23,7 @@ internal static class IntactVolumes
         }
 
         // The reason for a restore is most likely what is lost, or else the database.
-        var meant = restored.FindAll(source => VolumeKinds.IsLost(view, source.Row));
+        var meant = restored.FindAll(source => VolumeKinds.IsLost(view, source.Row) || IsCreatedAnew(view, source));
         if (meant.Count == restored.Count)
         {
             yield break;
@@ -44,5 +45,13 @@ internal static class IntactVolumes
         var titles = string.Join(", ", intact.Select(source => source.Row.Volume).Distinct());
         yield return $"this also takes back {titles}, which may be intact; "
             + $"to leave that as it is, add {RestoreWish.Flags("--only", names)}";
+    }
+
+    // As after "down --volumes", which leaves no record of the former copy.
+    private static bool IsCreatedAnew(StoreView view, VolumeSource source)
+    {
+        var copy = view.LocalVolumes.Copy(source.Row.HomeNodeId(), source.Row.Volume);
+        var backedUp = source.Snapshot!.Lineage;
+        return source.Row.Bind is null && backedUp.Length > 0 && backedUp != CopyIdentities.LineageOf(copy?.Identity);
     }
 }
