@@ -60,7 +60,7 @@ static async Task<int> RunAsync(Func<NodeOptions> parse, LogLevel level, Cancell
     }
     catch (Exception e) when (OperatorErrors.Includes(e))
     {
-        await Console.Error.WriteLineAsync($"swarmd: {e.Message}");
+        await Console.Error.WriteLineAsync($"swarmd: {OperatorErrors.Describe(e)}");
         return 1;
     }
 

@@ -64,6 +64,7 @@ public sealed class BadInputTests(SharedSwarms shared)
         }
 
         await FailsAsync("fails its checksum", "-d", swarm.DirectoryOf("m1"), "--listen-remote-api", TestSwarm.FreeAddress());
+        await FailsAsync("run swarmd leave --force, which keeps the volumes", "-d", swarm.DirectoryOf("m1"));
     }
 
     [Fact]
