@@ -90,8 +90,11 @@ old=${1:?OLD.deb} new=${2:?NEW.deb}
 create_lab
 prepare_laptop "$old" "$new"
 cp -r "$root/examples" "$lab/checkout/"
-# The earlier release has no presets.
-sed -i 's/backup: postgres/backup: pause/' "$lab/checkout/examples/counter/compose.yaml"
+# The earlier release has no presets, or no backups at all.
+has_backups() { dpkg --compare-versions "$(dpkg-deb -f "$old" Version)" ge 0.2.0; }
+label='swarmorleans.backup: pause'
+has_backups || label='role: database'
+sed -i "s/swarmorleans.backup: postgres/$label/" "$lab/checkout/examples/counter/compose.yaml"
 
 echo '== the earlier release'
 form_by_hand old.deb
@@ -102,7 +105,7 @@ for host in 0 1 2 3; do
   until_true 120 "the route works on host $host" visit $host
 done
 backed_up=''
-if dpkg --compare-versions "$(dpkg-deb -f "$old" Version)" ge 0.2.0; then
+if has_backups; then
   backed_up=$(visit 0)
   mkdir "$lab/checkout/target"
   echo secret > "$lab/checkout/password"
