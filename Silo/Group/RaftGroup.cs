@@ -16,6 +16,9 @@ internal sealed class RaftGroup(TimeProvider time)
     /// <summary>Null while the manager starts.</summary>
     public GroupMembers? Members { get; private set; }
 
+    /// <summary>This manager has a new address, and waits for a leader before it opens its log.</summary>
+    public bool HasMoved { get; set; }
+
     public void Attach(RaftLog log, GroupMembers members)
     {
         Log = log;

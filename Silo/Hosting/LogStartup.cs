@@ -34,6 +34,7 @@ internal static class LogStartup
         }
         else if (hasMoved && !group!.IsAlone)
         {
+            services.Get<RaftGroup>().HasMoved = true;
             await services.Get<GroupMonitor>().AwaitEvictionAsync(cancellationToken);
         }
         else if (!isNew)

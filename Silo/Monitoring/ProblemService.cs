@@ -60,7 +60,10 @@ internal sealed class ProblemService(
     private ListProblemsResponse WithoutState()
     {
         var isJoining = group.Log is not null && store.Current.Find<Manager>(store.ManagerId) is null;
-        var symptom = ManagerProblems.WithoutState(options.AdvertiseRemoteApi.ToString(), isJoining);
+        var address = options.AdvertiseRemoteApi.ToString();
+        var symptom = group.HasMoved
+            ? ManagerProblems.Moved(address)
+            : ManagerProblems.WithoutState(address, isJoining);
         var starting = new ProblemList(options.TimeProvider);
         starting.Set(symptom.Kind, [symptom with { Since = group.StartedAt }]);
         return new ListProblemsResponse { Problems = { starting.List() } };

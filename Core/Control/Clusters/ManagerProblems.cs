@@ -62,6 +62,18 @@ public static class ManagerProblems
         };
     }
 
+    /// <summary>The problem of a manager whose Raft group knows it under another address.</summary>
+    public static Symptom Moved(string address) => Starting() with
+    {
+        Cause = $"this manager has the new address {address}, and waits until the others have a leader",
+        Candidates =
+        [
+            Remedy.Manual(
+                "if half or more of the managers have moved, quorum is lost: restart swarmd here with "
+                + $"--force-new-cluster, and then on the other nodes with --join-addr {address}"),
+        ],
+    };
+
     /// <summary>The problems of the probed managers.</summary>
     public static IEnumerable<Symptom> Of(
         StoreView view, string managerId, IReadOnlyList<ManagerProbe> probes, DateTimeOffset now)

@@ -113,7 +113,7 @@ internal sealed class QuorumRepair(MachineRun run, string context, UnlockKey? ke
                 var answer = await client.GetClusterStatusAsync(new(), AccessTo(machine).Options);
                 if (!Survivors.HasReadItsLog(answer))
                 {
-                    return "it is still starting";
+                    return "it is still starting; \"swarmctl status\" on it says why";
                 }
 
                 answers.Add(answer);
