@@ -27,7 +27,8 @@ older_engine() {
 }
 managers() {
   end_to_end -trait Tier=Extended \
-    -class '*.TopologyTests' -class '*.HealTests' -class '*.BackupTests' -class '*.LeaveTests'
+    -class '*.TopologyTests' -class '*.HealTests' -class '*.BackupTests' -class '*.LeaveTests' \
+    -class '*.MovedManagerTests'
 }
 rare_cases() {
   end_to_end -trait Tier=Extended -class '*.RootRotationTests' -class '*.QuorumTests' -class '*.InstalledNodeTests' \

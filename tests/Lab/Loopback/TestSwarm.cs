@@ -95,6 +95,14 @@ public sealed class TestSwarm : IAsyncDisposable
         Start(name, arguments);
     }
 
+    /// <summary>Starts a stopped node at another address, without the flags of its first start.</summary>
+    public void RestartAt(string name, string address, params string[] flags)
+    {
+        _nodes[name].Process.Dispose();
+        _nodes.Remove(name);
+        Start(name, ["--listen-remote-api", address, .. flags]);
+    }
+
     public Task KillAsync(string name) => _nodes[name].Process.KillAsync();
 
     /// <summary>Runs swarmctl and gives its output, or nothing if it fails.</summary>
