@@ -23,8 +23,10 @@ public static class LeftData
             .ToList();
         foreach (var volume in volumes.Take(MaxVolumes))
         {
-            yield return $"node {view.NodeName(nodeId)} has the only current copy of {VolumeNames.TitleOf(volume)}; "
-                + $"to get it back, {WayBackFromNode(volume)}";
+            var copy = view.LocalVolumes.Copy(nodeId, volume);
+            var origin = copy is { Mark: VolumeCopy.Types.Mark.Found, Reason.Length: > 0 } ? $" ({copy.Reason})" : "";
+            yield return $"node {view.NodeName(nodeId)} has the only current copy of {VolumeNames.TitleOf(volume)}"
+                + $"{origin}; to get it back, {WayBackFromNode(volume)}";
         }
 
         if (volumes.Count > MaxVolumes)

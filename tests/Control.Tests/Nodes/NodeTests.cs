@@ -67,6 +67,23 @@ public sealed class NodeTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Removal_SaysThatALeftVolumeIsWhatARestoreHasSetAside()
+    {
+        var copy = new VolumeCopy
+        {
+            Id = VolumeCopy.IdOf("n1", "db-aside-1"),
+            NodeId = "n1",
+            Volume = "db-aside-1",
+            Reason = "set aside by a restore of db",
+        };
+        await _world.CreateAsync(NodeOf("n1", "a"), copy, Settings());
+
+        var warnings = await _world.Nodes.RemoveAsync("n1", true, Stop);
+
+        Assert.Contains("copy of volume db-aside-1 (set aside by a restore of db);", Assert.Single(warnings));
+    }
+
+    [Fact]
     [Covers("AT-API-30", "TestRemoveNodes")]
     public async Task ReadyNode_IsRemovedByForceOnly_AndItsCertificateRefused()
     {

@@ -93,7 +93,7 @@ internal sealed class HeldServices
         var stack = ProblemObjects.StackOf(service);
         if (stack.Length > 0 && _dumpsByStack[stack].FirstOrDefault() is { } dump)
         {
-            return $"waiting for the dump of volume {dump.Volume} to be loaded; see \"swarmctl backup ls\"";
+            return $"waiting for the database in volume {dump.Volume} to be restored; see \"swarmctl backup ls\"";
         }
 
         foreach (var dependency in service.Spec.DependsOn)

@@ -119,7 +119,8 @@ internal sealed class LostVolumes(RecoveryState state)
         var home = _view.IsConnected(restore.SourceNodeId) ? restore.SourceNodeId : successorId;
         if (!state.IsWaitOver && !_view.IsConnected(home))
         {
-            return Waiting(restore, $"waiting for a replacement of {state.NameOf(restore.SourceNodeId)} to join");
+            var lost = state.NameOf(restore.SourceNodeId);
+            return Waiting(restore, $"waiting until --node-wait ends, in case a replacement of {lost} joins");
         }
 
         var group = GroupOf(restore);
