@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Records the off-site backups that a release makes of a small project, in tests/Testing/States. As root.
-# Usage: tests/record-backup.sh BIN_DIR FORMAT, where BIN_DIR has the release's swarmd and swarmctl.
+# Usage: tests/record-backup.sh BIN_DIR FORMAT[-VERSION], where BIN_DIR has the release's swarmd and swarmctl.
 # Needs restic, and the lab on the PATH (see README.md).
 set -euo pipefail
 # shellcheck source=tests/lib.sh

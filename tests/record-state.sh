@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Records the state directory that a release writes, and a dump of its objects, in tests/Testing/States. As root.
-# Usage: tests/record-state.sh BIN_DIR FORMAT, where BIN_DIR has the release's swarmd and swarmctl.
+# Usage: tests/record-state.sh BIN_DIR FORMAT[-VERSION], where BIN_DIR has the release's swarmd and swarmctl.
 set -euo pipefail
 # shellcheck source=tests/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -56,13 +56,13 @@ for release in 1 2; do
 done
 small_image | swarmctl image push --archive -
 swarmctl notify add team http://127.0.0.1:0/hook
-[ "$2" -lt 6 ] || swarmctl compose -p shop env set COLOUR=blue
+[ "${2%%-*}" -lt 6 ] || swarmctl compose -p shop env set COLOUR=blue
 kill $!
 wait $!
 
 for kind in Cluster Config Extension Manager Network Node NodeSession Resource Secret Service ServiceProgress SiloMember SiloTable Task Volume \
   StoredImage Release ReleaseSpecs NotificationChannel StackVariables; do
-  [ $kind != StackVariables ] || [ "$2" -ge 6 ] || continue
+  [ $kind != StackVariables ] || [ "${2%%-*}" -ge 6 ] || continue
   options=()
   [ $kind != Cluster ] || options=(--redact)
   swarmd raft-tool dump-object $kind -d "$state" "${options[@]}" | sed "s/^/$kind /"

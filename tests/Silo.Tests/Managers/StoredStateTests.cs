@@ -6,20 +6,21 @@ namespace SwarmOrleans.Tests.Silo.Managers;
 
 public sealed class StoredStateTests
 {
-    public static TheoryData<int> Formats => [.. StoredState.All.Select(s => s.Format)];
+    public static TheoryData<string> Names => [.. StoredState.All.Select(s => s.Name)];
 
     [Theory]
-    [MemberData(nameof(Formats))]
-    public async Task ManagerGoesOn_WithTheStateOfAnEarlierVersion_AYearLater(int format)
+    [MemberData(nameof(Names))]
+    public async Task ManagerGoesOn_WithTheStateOfAnEarlierVersion_AYearLater(string name)
     {
-        await using var manager = new RealManager { Former = new StoredState(format), Time = new LaterTime(TimeSpan.FromDays(366)) };
+        var state = new StoredState(name);
+        await using var manager = new RealManager { Former = state, Time = new LaterTime(TimeSpan.FromDays(366)) };
         await manager.InitializeAsync();
 
         var view = manager.Store.Current;
-        string[] project = format >= 4 ? ["shop_api", "shop_nightly"] : [];
+        string[] project = state.Format >= 4 ? ["shop_api", "shop_nightly"] : [];
         string[] services = ["large", "lost", "once", .. project, "web", "worker"];
         Assert.Equal(services, view.All<Service>().Select(s => s.Spec.Annotations.Name).Order());
-        if (format >= 4)
+        if (state.Format >= 4)
         {
             Assert.Equal(2, view.Count<Release>());
             Assert.Single(view.All<StoredImage>());

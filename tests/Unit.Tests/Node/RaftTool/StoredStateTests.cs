@@ -9,15 +9,15 @@ public sealed class StoredStateTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("stored-").FullName;
 
-    public static TheoryData<int> Formats => [.. StoredState.All.Select(s => s.Format)];
+    public static TheoryData<string> Names => [.. StoredState.All.Select(s => s.Name)];
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Theory]
-    [MemberData(nameof(Formats))]
-    public async Task StateOfAnEarlierVersion_IsReadWhole(int format)
+    [MemberData(nameof(Names))]
+    public async Task StateOfAnEarlierVersion_IsReadWhole(string name)
     {
-        var state = new StoredState(format);
+        var state = new StoredState(name);
         state.ExtractTo(_directory);
         var expected = state.Objects.Select(line => line.Split(' ', 2)).ToLookup(parts => Enum.Parse<ObjectKind>(parts[0]), parts => JsonNode.Parse(parts[1])!["object"]!);
         Assert.True(expected.Count > 10);
