@@ -75,6 +75,7 @@ web_images() {
       xargs -r docker -H "unix://$lab/engine$host/socket" inspect --format '{{.Image}}'
   done | sort -u
 }
+runs_only() { [ "$(web_images)" = "$1" ]; }
 
 oom_kills() {
   find "/sys/fs/cgroup/memory/$machines".h? -name memory.oom_control -exec cat {} + |
@@ -118,7 +119,8 @@ first_image=$(web_images)
 on_laptop swarmctl compose -f examples/counter/compose.yaml up --build
 is "the release runs a new image" "$(web_images)" "!($first_image)"
 on_laptop swarmctl compose -f examples/counter/compose.yaml rollback
-is "the rollback runs the first image" "$(web_images)" "$first_image"
+# A replaced container may still be in its stop grace period.
+until_true 60 "the rollback runs the first image" runs_only "$first_image"
 swarm backup run
 echo "  the release, its rollback and a backup took $((SECONDS - began)) s"
 swarm status
