@@ -76,9 +76,9 @@ internal sealed record Step
     /// <summary>Whether the step fails unless every volume is restored.</summary>
     public bool MustRestore { get; init; }
 
-    /// <summary>Whether the fault lasts long enough for an outage of two minutes.</summary>
     public bool CutsPower => Fault is FaultKind.PowerCut or FaultKind.PowerCutEverywhere
         || Command is CommandKind.LoseQuorum or CommandKind.ReplaceMachine;
 
+    /// <summary>Whether the fault lasts long enough for an outage of two minutes.</summary>
     public bool IsLong => FaultDuration > TimeSpan.FromMinutes(2);
 }
