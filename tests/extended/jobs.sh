@@ -9,7 +9,7 @@ longest_first() {
     idle=0
     [ "${machine_of[$name]}" != idle ] || idle=1
     echo "$idle ${seconds_of[$name]} $name"
-  done | sort -sn -k 1,1 -k 2,2r | cut -d ' ' -f 3
+  done | sort -s -k 1,1n -k 2,2nr | cut -d ' ' -f 3
 }
 
 count_running() { # MACHINE

@@ -125,6 +125,16 @@ public sealed class ExtendedRunnerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Jobs_StartTheLongestCheckFirst_AndThoseThatRunAloneLast()
+    {
+        await ShellAsync($"echo 'alone | data | 900 | - | idle | sh | true' >> {Table}");
+
+        var order = await ShellAsync($"{Run} --jobs 2 --area data --list");
+
+        Assert.Equal("long\nold\nrecent\nalone", order);
+    }
+
+    [Fact]
     public async Task Jobs_ReportEachChecksOwnResult()
     {
         var output = await ShellAsync($"{Run} --jobs 5; echo status $?");
