@@ -9,6 +9,7 @@ namespace SwarmOrleans.Tests.EndToEnd.ComposeDifferential;
 internal sealed class Comparison(TestLab lab, Scenario scenario)
 {
     private const int SettleSeconds = 45;
+    private const int RecoverySeconds = 300;
 
     private readonly Site _compose = new(lab.Client, "docker-compose", scenario.Project);
     private readonly Site _swarm = new(lab.Hosts[0], "swarmctl compose", scenario.Project);
@@ -111,7 +112,8 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
     private async Task RunCommandAsync(Step.Command command)
     {
         var before = await _compose.ContainersAsync();
-        var results = await Task.WhenAll(_compose.ComposeAsync(command.Line), _swarm.ComposeAsync(command.Line));
+        var results = await Task.WhenAll(
+            _compose.ComposeAsync(command.Line), _swarm.ComposeAsync(command.Line, RecoverySeconds));
         var left = (await _compose.ContainersAsync()).Select(container => container.Replica);
         var removed = before.Select(container => container.Replica).Except(left);
         if (command.IsRemoval)
@@ -133,6 +135,17 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
         if (!isSame)
         {
             throw new LabException($"exit status {expected.ExitCode} with Compose, {actual.ExitCode} with swarmctl");
+        }
+
+        if (actual.RunTime.TotalSeconds > Site.CommandSeconds)
+        {
+            var output = actual.StandardOutput + actual.StandardError;
+            if (!output.Contains("it has crashed repeatedly", StringComparison.Ordinal))
+            {
+                throw new LabException($"swarmctl took {actual.RunTime.TotalSeconds:0} s");
+            }
+
+            Seen.Add(IntendedDifference.AwaitsRecovery);
         }
 
         if ((command.IsRun || command.IsQuery) && expected.StandardOutput != actual.StandardOutput)

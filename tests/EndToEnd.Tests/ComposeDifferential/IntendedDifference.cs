@@ -10,6 +10,11 @@ internal sealed record IntendedDifference(string Text, Func<Mismatch, bool> Expl
         "A stopped service stays stopped when the engine restarts.",
         _ => false);
 
+    /// <summary>It leaves no mismatch, because the test waits for the command.</summary>
+    public static IntendedDifference AwaitsRecovery { get; } = new(
+        "After two crashes, `up` can wait three minutes.",
+        _ => false);
+
     public static IReadOnlyList<IntendedDifference> All { get; } =
     [
         new("A container that has exited for good is replaced, not started again.", IsReplacedAfterExit),
@@ -18,6 +23,7 @@ internal sealed record IntendedDifference(string Text, Func<Mismatch, bool> Expl
         StaysStopped,
         new("A service's name resolves to a virtual IP address.", IsVirtualAddress),
         new("A replica that returns after scaling gets its anonymous volumes back.", AreVolumesReturned),
+        AwaitsRecovery,
     ];
 
     private static bool IsReplacedAfterExit(Mismatch mismatch) => mismatch switch

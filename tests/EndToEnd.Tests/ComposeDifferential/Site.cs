@@ -11,6 +11,8 @@ namespace SwarmOrleans.Tests.EndToEnd.ComposeDifferential;
 /// <param name="project">The first version of the file.</param>
 internal sealed class Site(Host host, string program, Project project)
 {
+    public const int CommandSeconds = 120;
+
     private const string Probe = """
         for name; do
           case $(timeout 2 wget -qO- "http://$name/key" 2>&1 | tee "/tmp/answer-$name") in
@@ -29,8 +31,8 @@ internal sealed class Site(Host host, string program, Project project)
 
     public Task WriteAsync(Project version) => host.WriteAsync($"{project.Name}/compose.yaml", version.ToString());
 
-    public Task<BufferedCommandResult> ComposeAsync(string line) =>
-        host.TryAsync("bash", "-c", $"cd {project.Name} && timeout 120 {program} {line} < /dev/null");
+    public Task<BufferedCommandResult> ComposeAsync(string line, int seconds = CommandSeconds) =>
+        host.TryAsync("bash", "-c", $"cd {project.Name} && timeout {seconds} {program} {line} < /dev/null");
 
     public async Task CleanUpAsync()
     {
