@@ -115,8 +115,9 @@ properties() {
 recordings() { "$bin"/Recordings/release/recordings run --client "$(command -v docker)"; }
 compose_reader() {
   [[ $(docker-compose version --short) != 1.* ]] || { echo "needs docker-compose 2 or later"; return 77; }
-  COMPOSE_REFERENCE=$(command -v docker-compose) "$bin"/Unit.Tests/release/Unit.Tests -failSkips \
-    -class '*.ComposeReferenceTests'
+  local filter=(-class '*.ComposeReferenceTests')
+  [ "${COMPOSE_SAMPLES:-}" ] || filter+=(-method- '*.SampleProjects_*')
+  COMPOSE_REFERENCE=$(command -v docker-compose) "$bin"/Unit.Tests/release/Unit.Tests -failSkips "${filter[@]}"
 }
 git_push() {
   GIT_PUSHES=20 unshare --net sh -ec "ip link set lo up mtu 1500; sysctl -qw net.ipv4.tcp_wmem='4096 16384 87040'
