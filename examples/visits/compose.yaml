@@ -14,7 +14,7 @@ services:
       app: {condition: service_healthy}
 
   app:
-    image: node:22-alpine
+    image: node:26-alpine
     restart: unless-stopped
     command: node /srv/app/server.js
     environment: *database

@@ -69,7 +69,7 @@ release() {
 }
 
 dashboard() {
-  npm install --prefix "$lab/browser" --loglevel error --no-audit --no-fund puppeteer-core@23 > /dev/null
+  npm install --prefix "$lab/browser" --loglevel error --no-audit --no-fund puppeteer-core@26 > /dev/null
   swarm cp guestbook-prod_prod-dashboard:/run/secrets/prod-dashboard-token "$lab/token"
   is "its log lacks the token" "$(swarm service logs guestbook-prod_prod-dashboard 2>&1 | grep -cf "$lab/token")" 0
   is "OTLP needs its key" "$(swarm cluster update default --telemetry-key guestbook-prod_prod-dashboard-token 2>&1)" \

@@ -130,7 +130,7 @@ is "the first leader still leads" "$(cat "$lab"/agent?.log | grep -c 'became the
 swarm backup ls
 is "the preset has dumped the database" "$(swarm backup ls | grep -c '^counter_db .* postgres .* ok')" 1
 old_certificate=$(certificate) built_image=$(web_images)
-engine "$user" save -o "$lab/public-images.tar" node:22-alpine postgres:15-alpine
+engine "$user" save -o "$lab/public-images.tar" node:26-alpine postgres:15-alpine
 for host in 0 1 2; do destroy $host; done
 # Neither the laptop nor the CA can help.
 end "$lab/engine$user/pid"
@@ -152,6 +152,6 @@ is "the certificate is the same" "$(certificate)" "$old_certificate"
 is "the built image runs" "$(web_images)" "$built_image"
 until_true 60 "three managers" managers 3
 is "the lost managers are gone" "$(swarm node ls -q | wc -l)" 3
-swarm service create --name reader --image node:22-alpine --secret token \
+swarm service create --name reader --image node:26-alpine --secret token \
   --command sh --args -c --args 'cat /run/secrets/token; exec busybox sleep 600' > /dev/null
 until_true 60 "a task reads the secret" prints hunter2 swarm service logs reader

@@ -111,7 +111,7 @@ if has_backups; then
   echo secret > "$lab/checkout/password"
   swarm backup enable /srv/checkout/target --password-file password
 fi
-swarm service create --name everywhere --mode global --image node:22-alpine --command sleep --args 1d --detach=false
+swarm service create --name everywhere --mode global --image node:26-alpine --command sleep --args 1d --detach=false
 before=$(containers)
 is "seven containers" "$(wc -l <<< "$before")" 7
 

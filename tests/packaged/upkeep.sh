@@ -187,7 +187,7 @@ replace() {
   give_images 3
   swarm node update "$node" --label-add disk=ssd
   swarm service create --name once --constraint node.labels.disk==ssd --restart-condition none \
-    --image node:22-alpine --command sleep --args 1d --detach=false
+    --image node:26-alpine --command sleep --args 1d --detach=false
   rows=$(visit "$host")
   swarm backup run
   [ -z "${CONTINUOUS:-}" ] || rows=$(visit "$host" > /dev/null && visit "$host")

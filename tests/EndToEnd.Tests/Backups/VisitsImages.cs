@@ -21,7 +21,7 @@ internal static class VisitsImages
                 ["/bin/start-nginx"] = "mkdir -p /var/lib/nginx /var/log/nginx; exec nginx -g 'daemon off;'",
             },
         },
-        new("node:22-alpine")
+        new("node:26-alpine")
         {
             Programs = ["busybox", "node"],
             Files = [.. NodeModules.Select(name => $"/usr/share/nodejs/{name}").Where(Directory.Exists)],

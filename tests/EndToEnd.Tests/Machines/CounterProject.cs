@@ -40,7 +40,7 @@ internal sealed class CounterProject(TestLab lab)
     private int _visits;
 
     /// <summary>Debian's Node loads some built-in modules from files.</summary>
-    public static LabImage NodeImage => new("node:22-alpine")
+    public static LabImage NodeImage => new("node:26-alpine")
     {
         Programs = ["busybox", "node"],
         Files = [.. NodeModules.Select(module => $"/usr/share/nodejs/{module}").Where(Path.Exists)],

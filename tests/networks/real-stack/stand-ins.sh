@@ -22,8 +22,8 @@ fi
 exec postgres -h '*' -k /tmp
 IMAGE
   for host; do
-    tar -C "$root" -c . | engine "$host" import - node:22-alpine
-    engine "$host" create --name base node:22-alpine node
+    tar -C "$root" -c . | engine "$host" import - node:26-alpine
+    engine "$host" create --name base node:26-alpine node
     while read -r name command; do
       engine "$host" commit --change "USER ${command%% *}" --change "CMD ${command#* }" base "$name"
     done <<'IMAGES'
