@@ -65,6 +65,16 @@ prints 2 '^Inst (docker.io|swarmorleans) ' plan_installation "$1" || fail 'a mac
 prints 0 '^(Remv|Inst docker)' plan_installation "$1" || fail 'the package displaces Docker Desktop'
 echo 'ok: Docker Desktop stays'
 
+dpkg-deb -e "$1" "$work/scripts"
+before_upgrade() { DPKG_MAINTSCRIPT_ARCH=amd64 "$work/scripts/preinst" upgrade 0.5.0 2> "$work/preinst.log"; }
+before_upgrade || fail 'the package refuses this processor'
+echo 'flags : fpu sse sse2 pni cx16' > "$work/cpuinfo"
+mount --bind "$work/cpuinfo" /proc/cpuinfo
+! before_upgrade || fail "the package accepts QEMU's default processor"
+umount /proc/cpuinfo
+grep -q 'lacks: popcnt sse4_1 sse4_2 ssse3$' "$work/preinst.log" || fail 'the missing instructions are not named'
+echo 'ok: an older processor is refused'
+
 start new --listen-docker-api "unix://$work/docker.sock" --listen-web 127.0.0.1:4280 --listen-metrics 127.0.0.1:9324
 # An upgrade replaces the file. Everything below is then used for the first time.
 program=$work/root/usr/bin/swarmd
