@@ -16,6 +16,12 @@ build_tests() { dotnet build "$tree/tests/EndToEnd.Tests" -c Release -v q; }
 build_package() { "$tree/package" linux-x64; }
 build_nuget() { "$tree/package" nuget; }
 
+# The release keeps its target framework, so its package has the .NET of its time. Its other programs run on today's.
+use_installed_sdk() {
+  cp global.json "$tree"
+  printf '%s\n' -p:RollForward=Major -p:LangVersion=14 -p:TreatWarningsAsErrors=false > "$tree/Directory.Build.rsp"
+}
+
 mkdir -p "$tree"
 if [ ! -e "$tree/$kind.built" ]; then
   # Checks that run at once build one release at a time. The build's servers would inherit the lock.
@@ -23,6 +29,7 @@ if [ ! -e "$tree/$kind.built" ]; then
     flock 9
     [ ! -e "$tree/$kind.built" ] || exit 0
     [ -e "$tree/unpacked" ] || git archive "$commit" | tar -xC "$tree"
+    use_installed_sdk
     touch "$tree/unpacked"
     "build_$kind" >&2 9>&-
     touch "$tree/$kind.built"

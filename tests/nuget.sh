@@ -14,7 +14,17 @@ trap cleanup EXIT
 
 # Packages of one version are never read again: each run has its own.
 version=0.6.0-test$(date +%s)
-baseline=$(tests/build-release.sh 2d6ab24 nuget)
+earlier=$(tests/build-release.sh 2d6ab24 nuget)
+baseline=$work/baseline
+mkdir "$baseline"
+# Package validation compares only libraries of one target framework.
+for package in "$earlier"/SwarmOrleans.*.nupkg; do
+  unpacked=$work/unpacked/${package##*/}
+  python3 -m zipfile -e "$package" "$unpacked"
+  mv "$unpacked"/lib/{net10.0,net11.0}
+  sed -i 's/"net10.0"/"net11.0"/' "$unpacked"/*.nuspec
+  python3 -m zipfile -c "$baseline/${package##*/}" "$unpacked"/*
+done
 BASELINE_PACKAGES=$baseline VERSION=$version ./package nuget
 mv artifacts/packages/*"$version.nupkg" "$work"
 cat > "$work/nuget.config" << CONFIG
@@ -27,7 +37,7 @@ cat > "$work/sample/Sample.csproj" << PROJECT
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
     <OutputType>Exe</OutputType>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <ImplicitUsings>enable</ImplicitUsings>
     <Nullable>enable</Nullable>
   </PropertyGroup>

@@ -38,7 +38,7 @@ internal sealed class ContainerName(SwarmTask task, IContainerOperations contain
                 () => containers.ListContainersAsync(parameters, cancellationToken), isRepeated: true);
 
             // A container of an image that was committed from this one has its labels too.
-            _id = listed.FirstOrDefault(c => c.Names.Contains($"/{_own}") || c.Names.Contains($"/{_wanted}"))?.ID;
+            _id = listed.FirstOrDefault(c => c.HasName(name => name == $"/{_own}" || name == $"/{_wanted}"))?.ID;
         }
 
         return _id ?? _own;

@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Globalization;
+using System.IO.Compression;
 using System.Security.Cryptography;
 using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Contracts;
-using ZstdSharp;
 
 namespace SwarmOrleans.Agent.Images;
 
@@ -11,6 +11,7 @@ namespace SwarmOrleans.Agent.Images;
 internal sealed class UnpackedLayers(IBlobSource source) : IBlobSource
 {
     private const int FirstEngineWithZstd = 23;
+    private const int MaxWindowLog2 = 27;
     private const int BufferSize = 128 << 10;
     private const long MaxLayerSize = 256L << 30;
 
@@ -59,7 +60,7 @@ internal sealed class UnpackedLayers(IBlobSource source) : IBlobSource
     private async Task<long> UnpackAsync(
         ReadBlobRequest request, Func<ReadOnlyMemory<byte>, Task> write, CancellationToken cancellationToken)
     {
-        using var decoder = new Decompressor();
+        using var decoder = new ZstandardDecoder(MaxWindowLog2);
         var buffer = new byte[BufferSize];
         var size = 0L;
         await source.ReadAsync(new ReadBlobRequest(request) { Offset = 0 }, DecodeAsync, cancellationToken);
@@ -70,7 +71,7 @@ internal sealed class UnpackedLayers(IBlobSource source) : IBlobSource
             var length = 0;
             while (!input.IsEmpty || length == buffer.Length)
             {
-                var status = decoder.UnwrapStream(input.Span, buffer, out var consumed, out length);
+                var status = Decode(decoder, input.Span, buffer, out var consumed, out length);
                 if (status == OperationStatus.InvalidData || size > MaxLayerSize)
                 {
                     var name = ImageManifest.Abbreviate(request.Blob.Digest);
@@ -83,6 +84,29 @@ internal sealed class UnpackedLayers(IBlobSource source) : IBlobSource
                 input = input[consumed..];
                 size += length;
             }
+        }
+    }
+
+    // A layer can have several frames, and the decoder stops at the end of each.
+    private static OperationStatus Decode(
+        ZstandardDecoder decoder, ReadOnlySpan<byte> input, Span<byte> output, out int consumed, out int written)
+    {
+        try
+        {
+            var status = decoder.Decompress(input, output, out consumed, out written);
+            if (status == OperationStatus.Done)
+            {
+                decoder.Reset();
+            }
+
+            return status;
+        }
+        catch (IOException)
+        {
+            // The frame's window is too large.
+            consumed = 0;
+            written = 0;
+            return OperationStatus.InvalidData;
         }
     }
 }

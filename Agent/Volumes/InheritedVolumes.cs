@@ -61,7 +61,7 @@ internal static class InheritedVolumes
         var slot = $"/{ContainerMapper.NameOf(task)[..^task.Id.Length]}";
         var containers = await client.Containers.ListContainersAsync(parameters, cancellationToken);
         return containers.FirstOrDefault(
-            c => c.State != "created" && c.Names.Any(name => name.StartsWith(slot, StringComparison.Ordinal)));
+            c => c.State != "created" && c.HasName(name => name.StartsWith(slot, StringComparison.Ordinal)));
     }
 
     private static async Task MoveAsync(

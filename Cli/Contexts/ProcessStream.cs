@@ -79,9 +79,18 @@ internal sealed class ProcessStream : Stream
     }
 
     // A ControlPersist master can keep the error output open.
-    private async Task<IOException> FailureAsync() =>
-        new(await Task.WhenAny(_errors, Task.Delay(TimeSpan.FromSeconds(2))) == _errors
-            && (await _errors).Trim() is { Length: > 0 } text
-                ? text.ReplaceLineEndings("\n")
-                : $"{_program} closed the connection");
+    private async Task<IOException> FailureAsync()
+    {
+        var text = "";
+        try
+        {
+            text = (await _errors.WaitAsync(TimeSpan.FromSeconds(2))).Trim();
+        }
+        catch (TimeoutException)
+        {
+            // The connection has failed without a known cause.
+        }
+
+        return new IOException(text.Length > 0 ? text.ReplaceLineEndings("\n") : $"{_program} closed the connection");
+    }
 }

@@ -8,9 +8,6 @@ internal sealed class Compressor : IDisposable
 {
     private static readonly ZLibCompressionOptions Options = new() { CompressionLevel = 4 };
 
-    // zlib writes nothing for no input, and that is not valid gzip.
-    private static readonly byte[] EmptyGzip = Convert.FromHexString("1F8B080000000000000303000000000000000000");
-
     private readonly IBufferWriter<byte> _output;
     private readonly MemoryStream _compressed = new();
     private readonly GZipStream _gzip;
@@ -44,15 +41,8 @@ internal sealed class Compressor : IDisposable
     /// <summary>Outputs the rest and the checksum.</summary>
     public void Finish()
     {
-        if (_hasInput)
-        {
-            _gzip.Dispose();
-            Drain();
-        }
-        else
-        {
-            _output.Write(EmptyGzip);
-        }
+        _gzip.Dispose();
+        Drain();
     }
 
     public void Dispose() => _gzip.Dispose();

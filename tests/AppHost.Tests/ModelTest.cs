@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Aspire.Hosting.Dotnet;
 using CliWrap;
 using CliWrap.Buffered;
 using Microsoft.Extensions.DependencyInjection;
@@ -35,11 +36,11 @@ public abstract class ModelTest : IDisposable
     protected static string Label(JsonNode file, string service, string name) =>
         $"{file["services"]![service]!["deploy"]?["labels"]?[$"swarmorleans.{name}"]}";
 
-    protected IResourceBuilder<ProjectResource> AddProject(string name)
+    protected IResourceBuilder<DotnetProjectResource> AddProject(string name)
     {
         var path = Path.Combine(Output.FullName, "App.csproj");
         File.WriteAllText(path, """<Project Sdk="Microsoft.NET.Sdk.Web" />""");
-        return Builder.AddProject(name, path, launchProfileName: null);
+        return Builder.AddDotnetProject(name, path, launch => launch.ExcludeLaunchProfile = true);
     }
 
     private protected async Task<(ComposeProject Project, JsonNode File)> PublishAsync()

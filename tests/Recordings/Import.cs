@@ -14,7 +14,7 @@ internal static partial class Import
         var (steps, exchanges) = (new List<Step>(), new List<Exchange>());
         foreach (var file in Directory.EnumerateFiles(directory, "*.jsonl").Where(f => Number().IsMatch(Path.GetFileName(f))).Order(StringComparer.Ordinal))
         {
-            var lines = File.ReadLines(file).Select(line => JsonDocument.Parse(line.Replace(recordedNetwork, network, StringComparison.Ordinal)).RootElement).ToList();
+            var lines = File.ReadLines(file).Select(line => JsonElement.Parse(line.Replace(recordedNetwork, network, StringComparison.Ordinal))).ToList();
             var own = lines.Skip(1).Select(Read).ToList();
             exchanges.AddRange(own);
             steps.Add(new Step(

@@ -4,7 +4,7 @@
 dotnet_root=$(dirname "$(realpath "$(command -v dotnet)")") registry=127.0.0.1:25000 version=0.6.0-test$(date +%s)
 export NUGET_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages} MSBUILDDISABLENODEREUSE=1 UseSharedCompilation=false ASPIRE_CLI_TELEMETRY_OPTOUT=1 DOTNET_ROOT=$dotnet_root
 
-# As with Microsoft's images, APP_UID makes a project run without root.
+# As with Microsoft's images, APP_UID makes a project run without root. The last release's example needs an older .NET.
 serve_base_image() {
   local image=$lab/runtime
   mkdir -p "$image"/{bin,usr/bin,usr/share/dotnet} "$lab/registry"
@@ -16,8 +16,8 @@ serve_base_image() {
     awk '/\(0x/ && $(NF - 1) ~ /^\// { print $(NF - 1) }' | sort -u | xargs cp --parents -L -t "$image" /usr/lib/*/lib{ssl.so.3,icu{i18n,uc}.so.??}
   printf 'version: 0.1\nstorage: {filesystem: {rootdirectory: %s}}\nhttp: {addr: "%s"}\n' "$lab/registry" $registry > "$lab/registry.yml"
   detach "$user" "$lab/registry.pid" "$lab/registry.log" docker-registry serve "$lab/registry.yml"
-  tar -C "$image" -c . | engine "$user" import --change 'ENV PATH=/usr/bin:/bin APP_UID=1654' - $registry/runtime:10 > /dev/null
-  until_true 60 "the base image is in its registry" engine "$user" push $registry/runtime:10
+  tar -C "$image" -c . | engine "$user" import --change 'ENV PATH=/usr/bin:/bin APP_UID=1654 DOTNET_ROLL_FORWARD=Major' - $registry/runtime:11 > /dev/null
+  until_true 60 "the base image is in its registry" engine "$user" push $registry/runtime:11
 }
 
 # Each machine has its own copy and home, and so generates its own password. Only the restore needs a network.
@@ -34,7 +34,7 @@ new_machine() { # NAME [TREE [PACKAGE-VERSION]]
 }
 
 in_app_host() { # COMMAND...
-  on "$user" env -C "$machine/$example/${example^}.AppHost" -u DOCKER_API_VERSION HOME="$machine/home" NuGetAudit=false ContainerBaseImage=$registry/runtime:10 \
+  on "$user" env -C "$machine/$example/${example^}.AppHost" -u DOCKER_API_VERSION HOME="$machine/home" DOTNET_ROLL_FORWARD=Major NuGetAudit=false ContainerBaseImage=$registry/runtime:11 \
     DOTNET_CONTAINER_INSECURE_REGISTRIES=$registry NO_COLOR=1 "$@"
 }
 aspire() { in_app_host timeout 1500 "$lab/tools/aspire" "$@" --non-interactive 2>&1 | tee -a "$lab/aspire.log"; }
@@ -58,7 +58,7 @@ pack_last_release() {
 
 prepare_aspire() {
   [ -d "$lab/runtime" ] || serve_base_image
-  [ -d "$lab/tools" ] || dotnet tool install Aspire.Cli --version 13.6.5 --tool-path "$lab/tools" > /dev/null
+  [ -d "$lab/tools" ] || dotnet tool install Aspire.Cli --version 17.0.0 --tool-path "$lab/tools" > /dev/null
   pack "$root" "$version"
 }
 

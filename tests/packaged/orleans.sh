@@ -42,8 +42,8 @@ set_up() {
 # Two more sites with the same code: one gets keys from the swarm, and one keeps them in a volume.
 add_sites() {
   local site='.WithHttpEndpoint().WithExternalHttpEndpoints().WithReference(orleans.AsClient()).WaitFor(silo)'
-  app_host "builder.AddProject<Projects.Web>(\"other\")$site;"
-  app_host "builder.AddProject<Projects.Web>(\"own\")$site.WithEnvironment(\"Keys\", \"/var/tmp\")\
+  app_host "builder.AddDotnetProject(\"other\", \"../Web\")$site;"
+  app_host "builder.AddDotnetProject(\"own\", \"../Web\")$site.WithEnvironment(\"Keys\", \"/var/tmp\")\
     .WithAnnotation(new ContainerMountAnnotation(\"keys\", \"/var/tmp\", ContainerMountType.Volume, false));"
   sed -i -e '1i using Microsoft.AspNetCore.DataProtection;' -e '/^var app/i if (builder.Configuration["Keys"] is { } keys)\
     builder.Services.AddDataProtection().PersistKeysToFileSystem(new(keys));' "$machine/clicks/Web/Program.cs"

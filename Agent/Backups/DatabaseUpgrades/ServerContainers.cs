@@ -66,7 +66,7 @@ internal sealed class ServerContainers(
             await files.WriteAsync(traits.Users, cancellationToken);
             var parameters = ContainerMapper.Map(task, files, traits);
             parameters.Image = version.ImageId;
-            parameters.Env = [.. await files.ReadVariablesAsync(cancellationToken), .. parameters.Env];
+            parameters.Env = [.. await files.ReadVariablesAsync(cancellationToken), .. parameters.Env ?? []];
             parameters.Tty = false;
             Adapt(parameters.HostConfig!, spec);
             await containers.RunAsync(task.Id, $"PostgreSQL {version.Major}", parameters, work, cancellationToken);
@@ -82,11 +82,11 @@ internal sealed class ServerContainers(
         host.OomScoreAdj = FirstOomVictim;
         if (spec.Hostname.Length > 0)
         {
-            host.ExtraHosts = [.. host.ExtraHosts, $"{spec.Hostname}:127.0.0.1"];
+            host.ExtraHosts = [.. host.ExtraHosts ?? [], $"{spec.Hostname}:127.0.0.1"];
         }
 
         // Root copies the configuration, whose owner may have another number in the new image.
-        host.CapAdd = [.. host.CapAdd, "CAP_CHOWN", "CAP_DAC_OVERRIDE", "CAP_FOWNER"];
+        host.CapAdd = [.. host.CapAdd ?? [], "CAP_CHOWN", "CAP_DAC_OVERRIDE", "CAP_FOWNER"];
     }
 
     private static SwarmTask TaskOf(UpgradeCommand upgrade, ContainerSpec spec) =>

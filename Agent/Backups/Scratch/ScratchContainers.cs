@@ -94,7 +94,7 @@ internal sealed class ScratchContainers(DockerClient client, string owner, bool 
             {
                 var parameters = new ContainerRemoveParameters { Force = true, RemoveVolumes = true };
                 var all = await ListAsync($"{Label}={owner}", CancellationToken.None);
-                foreach (var container in all.Where(container => !container.Names.Any(_namesInUse.ContainsKey)))
+                foreach (var container in all.Where(container => !container.HasName(_namesInUse.ContainsKey)))
                 {
                     await client.Containers.RemoveContainerAsync(container.ID, parameters, CancellationToken.None);
                 }

@@ -97,7 +97,7 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
             async () =>
             {
                 var parameters = ContainerMapper.Map(await engine.ApiMounts.RedirectAsync(pulled), files, traits);
-                parameters.Env = [.. secrets, .. parameters.Env];
+                parameters.Env = [.. secrets, .. parameters.Env ?? []];
                 await engine.LogLimit.ApplyAsync(parameters, task.NodeId);
                 await engine.Networks.CreateAsync(task, parameters, CreateContainerAsync);
             },

@@ -195,7 +195,7 @@ internal sealed class EngineNetworks(DockerClient client, Func<System.Version> a
     }
 
     private static bool IsCurrent(NetworkResponse found, NetworksCreateParameters wanted, bool needsRange) => found.Labels is { } labels && labels.TryGetValue(Label, out var id)
-        ? id == wanted.Labels[Label] && found.Driver == wanted.Driver && (!needsRange || wanted.IPAM!.Config.All(w => found.IPAM?.Config?.Any(c => c.IPRange == w.IPRange) == true))
+        ? id == wanted.Labels![Label] && found.Driver == wanted.Driver && (!needsRange || wanted.IPAM!.Config!.All(w => found.IPAM?.Config?.Any(c => c.IPRange == w.IPRange) == true))
         : throw new TaskException($"the engine already has a local network named {found.Name}; remove it, or give the overlay network another name");
 
     private async Task EnsureGatewayBridgeAsync()

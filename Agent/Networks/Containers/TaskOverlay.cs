@@ -69,7 +69,7 @@ internal sealed class TaskOverlay(LocalTask task, OverlayNetworking overlay)
     public void Leave() => overlay.Leave(task.Id);
 
     private static uint? OwnAddress(ContainerInspectResponse container) => ContainerNetworks.OwnAddress(
-        ReadHosts(container.HostsPath), [.. container.NetworkSettings?.Networks.Values.Select(n => n.IPAddress) ?? []]);
+        ReadHosts(container.HostsPath), [.. container.NetworkSettings?.Networks?.Values.Select(n => n.IPAddress) ?? []]);
 
     // An agent in a container sees the engine's files through the host's first process.
     private static string ReadHosts(string path)

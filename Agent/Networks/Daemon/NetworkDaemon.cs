@@ -78,7 +78,7 @@ public sealed class NetworkDaemon
             }
 
             await LogFailureAsync(() => Task.WhenAll(Task.Run(_macvlan.FollowRouter), _driver.MaintainAsync()));
-            await Task.WhenAny(ended, Task.Delay(MaintenanceInterval, _time));
+            await ended.WaitAsync(MaintenanceInterval, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         if (ended.IsFaulted)

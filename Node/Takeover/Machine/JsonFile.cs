@@ -28,7 +28,7 @@ internal static partial class JsonFile
     public static void Write<T>(string path, T value) =>
         DurableFile.Replace(path, JsonSerializer.SerializeToUtf8Bytes(value, TypeOf<T>()), OwnerOnly);
 
-    private static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)RecordJson.Default.Options.GetTypeInfo(typeof(T));
+    private static JsonTypeInfo<T> TypeOf<T>() => RecordJson.Default.Options.GetTypeInfo<T>();
 
     [JsonSourceGenerationOptions(
         UseStringEnumConverter = true, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]

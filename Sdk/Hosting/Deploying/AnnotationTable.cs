@@ -29,12 +29,13 @@ internal static class AnnotationTable
 
     private static readonly string[] Local =
     [
-        "AppLaunchArgument", "CertificateTrustConfigurationCallback", "ContainerCertificatePaths", "ContainerLifetime",
-        "DcpInstances", "DotnetTool", "EmulatorResource", "ExcludeFromMcp", "ExcludeLifecycleCommands", "Executable",
-        "ExecutableLaunchRecipe", "ForceProcessExecution", "Hidden", "HttpsCertificateConfigurationCallback",
-        "LaunchToolArgsCallback", "McpServerEndpoint", "Persistence", "ProjectLaunchArgsOverride", "ProxySupport",
-        "RequiredCommand", "ResourceCommand", "ResourceIcon", "ResourceSnapshot", "ResourceUrl", "ResourceUrlsCallback",
-        "SupportsDebugging", "Terminal",
+        "AppLaunchArgument", "Ats", "CertificateTrustConfigurationCallback", "ContainerCertificatePaths",
+        "ContainerLifetime", "DcpInstances", "DisplayOrder", "DotnetTool", "EmulatorResource", "ExcludeFromMcp",
+        "ExcludeLifecycleCommands", "Executable", "ExecutableLaunchRecipe", "ForceProcessExecution", "Hidden",
+        "HttpsCertificateConfigurationCallback", "LaunchToolArgsCallback", "McpServerEndpoint", "Persistence",
+        "ProjectLaunchArgsOverride", "ProxySupport", "RequiredCommand", "ResourceCommand", "ResourceIcon",
+        "ResourceSnapshot", "ResourceTypeDisplayName", "ResourceUrl", "ResourceUrlsCallback", "SupportsDebugging",
+        "Terminal", "Trait",
     ];
 
     private static readonly Dictionary<string, string> Ignored = new()

@@ -23,7 +23,7 @@ internal static class DashboardProject
         File.WriteAllText(path, $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <OutputType>Library</OutputType>
                 <DebugType>none</DebugType>
                 <GenerateAssemblyInfo>false</GenerateAssemblyInfo>

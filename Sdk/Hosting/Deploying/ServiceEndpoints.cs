@@ -14,7 +14,7 @@ internal static class ServiceEndpoints
     public static List<EndpointAnnotation> Of(IResource resource) => [.. resource.Annotations.OfType<EndpointAnnotation>().Where(endpoint => !IsWithoutCertificate(resource, endpoint))];
 
     /// <summary>A project has no certificate in its container. The ingress proxy terminates TLS, and the HTTP endpoint stands in.</summary>
-    public static bool IsWithoutCertificate(IResource resource, EndpointAnnotation endpoint) => resource is ProjectResource && endpoint is { UriScheme: "https", TargetPort: null };
+    public static bool IsWithoutCertificate(IResource resource, EndpointAnnotation endpoint) => resource is IDotnetProgramResource && endpoint is { UriScheme: "https", TargetPort: null };
 
     public static int PortOf(IResource resource, EndpointAnnotation endpoint)
     {
@@ -27,7 +27,7 @@ internal static class ServiceEndpoints
         var taken = served.Select(Given).OfType<int>();
         return Given(endpoint) ?? Enumerable.Range(FirstPort, served.Count).Except(taken).ElementAt(served.FindAll(e => Given(e) is null).IndexOf(endpoint));
 
-        int? Given(EndpointAnnotation e) => e.TargetPort ?? (resource is ProjectResource ? null : e.Port);
+        int? Given(EndpointAnnotation e) => e.TargetPort ?? (resource is IDotnetProgramResource ? null : e.Port);
     }
 
     public static string Resolve(EndpointReference reference, EndpointProperty property)

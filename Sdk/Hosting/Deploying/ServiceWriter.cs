@@ -37,7 +37,16 @@ internal sealed class ServiceWriter
         writer._project.Configure(environment);
         writer.AddDotNetDefaults();
         writer._project.Prune();
-        writer._project.Warnings.AddRange(model.Resources.OfType<ExecutableResource>().Where(r => !r.IsExcludedFromPublish()).Select(r => $"{r.Name} is an executable, and is not deployed"));
+
+        // A .NET project is an executable too, but has an image.
+        foreach (var executable in model.Resources.OfType<ExecutableResource>().Except(model.GetComputeResources()))
+        {
+            if (!executable.IsExcludedFromPublish())
+            {
+                writer._project.Warnings.Add($"{executable.Name} is an executable, and is not deployed");
+            }
+        }
+
         return writer._project;
     }
 

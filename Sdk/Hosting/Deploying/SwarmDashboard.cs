@@ -32,7 +32,8 @@ internal sealed class SwarmDashboard
         }
 
         var project = DashboardProject.Write(application.AppHostDirectory, _name);
-        Configure(application.AddProject(_name, project, launchProfileName: null).WithComputeEnvironment(environment));
+        var dashboard = application.AddDotnetProject(_name, project, launch => launch.ExcludeLaunchProfile = true);
+        Configure(dashboard.WithComputeEnvironment(environment));
     }
 
     public string Name => _name;
@@ -52,7 +53,7 @@ internal sealed class SwarmDashboard
         var secrets = $"{service.Labels()[ServiceMaps.SecretEnvLabel]}";
         var own = secrets.Split(',').Select(entry => entry.Split('=')[0]).Concat(variables.Select(v => v.Key)).ToList();
         var exports = resource.TryGetLastAnnotation<OtlpExporterAnnotation>(out var exporter);
-        if (resource.Name == _name || !(exports || resource is ProjectResource))
+        if (resource.Name == _name || !(exports || resource is IDotnetProgramResource))
         {
             return;
         }

@@ -3,8 +3,8 @@ builder.AddSwarmEnvironment("prod").WithDomain(builder.Configuration["Domain"] ?
 
 var redis = builder.AddRedis("redis").WithDataVolume().WithArgs(SyncEveryWrite);
 var orleans = builder.AddOrleans("orleans").WithClustering(redis).WithGrainStorage("Default", redis);
-var silo = builder.AddProject<Projects.Silo>("silo").WithReference(orleans).WaitFor(redis).WithReplicas(3);
-builder.AddProject<Projects.Web>("web")
+var silo = builder.AddDotnetProject("silo", "../Silo").WithReference(orleans).WaitFor(redis).WithReplicas(3);
+builder.AddDotnetProject("web", "../Web")
     .WithHttpEndpoint(port: 5080)
     .WithExternalHttpEndpoints()
     .WithReference(orleans.AsClient())

@@ -14,13 +14,17 @@ else
 }
 
 var db = builder.AddPostgres("postgres").WithImageTag("15-alpine").WithDataVolume().AddDatabase("guestbook");
-var migration = builder.AddProject<Projects.Migration>("migration").WithReference(db).WaitFor(db);
-var api = builder.AddProject<Projects.Api>("api")
+var migration = builder.AddDotnetProject("migration", "../Migration").WithReference(db).WaitFor(db);
+var api = builder.AddDotnetProject("api", "../Api")
     .WithHttpEndpoint()
     .WithHttpHealthCheck("/health")
     .WithReplicas(2)
     .WithReference(db)
     .WaitForCompletion(migration);
-builder.AddProject<Projects.Web>("web").WithHttpEndpoint().WithExternalHttpEndpoints().WithReference(api).WaitFor(api);
+builder.AddDotnetProject("web", "../Web")
+    .WithHttpEndpoint()
+    .WithExternalHttpEndpoints()
+    .WithReference(api)
+    .WaitFor(api);
 
 builder.Build().Run();

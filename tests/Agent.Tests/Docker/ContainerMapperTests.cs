@@ -38,11 +38,11 @@ public sealed class ContainerMapperTests
             s.Isolation = ContainerSpec.Types.Isolation.Hyperv;
         });
         Assert.Equal(["audio"], host.GroupAdd);
-        Assert.Equal(("CAP_NET_ADMIN", "CAP_CHOWN"), (Assert.Single(host.CapAdd), Assert.Single(host.CapDrop)));
+        Assert.Equal(("CAP_NET_ADMIN", "CAP_CHOWN"), (Assert.Single(host.CapAdd!), Assert.Single(host.CapDrop!)));
         Assert.Equal("1024", host.Sysctls!["net.core.somaxconn"]);
         Assert.Equal(["db:10.0.0.1"], host.ExtraHosts);
-        Assert.Equal(("1.1.1.1", "lan", "ndots:1"), (Assert.Single(host.DNS), Assert.Single(host.DNSSearch), Assert.Single(host.DNSOptions)));
-        Assert.Equal("nofile 1 2", host.Ulimits.Select(u => $"{u.Name} {u.Soft} {u.Hard}").Single());
+        Assert.Equal(("1.1.1.1", "lan", "ndots:1"), (Assert.Single(host.DNS!), Assert.Single(host.DNSSearch!), Assert.Single(host.DNSOptions!)));
+        Assert.Equal("nofile 1 2", host.Ulimits!.Select(u => $"{u.Name} {u.Soft} {u.Hard}").Single());
         Assert.Equal("7 -5 True True hyperv", $"{host.PidsLimit} {host.OomScoreAdj} {host.ReadonlyRootfs} {host.Init} {host.Isolation}");
         Assert.Equal("SIGINT", container.StopSignal);
     }
@@ -77,7 +77,7 @@ public sealed class ContainerMapperTests
     [Fact]
     public void Privileges_BecomeSecurityOptions()
     {
-        Assert.Empty(Map(_ => { }).Host.SecurityOpt);
+        Assert.Empty(Map(_ => { }).Host.SecurityOpt!);
         var host = Map(s => s.Privileges = new Privileges
         {
             CredentialSpec = new() { File = "spec.json" },
@@ -181,7 +181,7 @@ public sealed class ContainerMapperTests
     {
         Assert.Null(Map(_ => { }).Host.LogConfig);
         var logs = Map(change: t => t.Spec.LogDriver = new Driver { Options = { ["max-size"] = "1m" } }).Host.LogConfig;
-        Assert.Equal(("", "1m"), (logs.Type, logs.Config["max-size"]));
+        Assert.Equal(("", "1m"), (logs.Type, logs.Config!["max-size"]));
         Assert.Equal("syslog", Map(change: t => (t.LogDriver, t.Spec.LogDriver) = (new Driver { Name = "syslog" }, null)).Host.LogConfig.Type);
     }
 
@@ -202,7 +202,7 @@ public sealed class ContainerMapperTests
     {
         var labels = Map(s => s.Labels.Add(new Dictionary<string, string> { ["a"] = "spec", ["com.docker.swarm.task.id"] = "another" }), t => t.Annotations = new Annotations { Labels = { ["a"] = "task" } })
             .Container.Labels;
-        Assert.Equal(("task", "t1", "svc"), (labels["a"], labels["com.docker.swarm.task.id"], labels["com.docker.swarm.service.id"]));
+        Assert.Equal(("task", "t1", "svc"), (labels!["a"], labels["com.docker.swarm.task.id"], labels["com.docker.swarm.service.id"]));
     }
 
     [Fact]
@@ -213,7 +213,7 @@ public sealed class ContainerMapperTests
         Assert.Equal(("bind", "/run/secrets/key", true), (mount.Type, mount.Target, mount.ReadOnly));
         var host = Map(Secret, engine: Engine with { HasSelinux = true }).Host;
         Assert.Empty(host.Mounts!);
-        Assert.EndsWith("/t1/secrets/key:/run/secrets/key:ro,Z", Assert.Single(host.Binds), StringComparison.Ordinal);
+        Assert.EndsWith("/t1/secrets/key:/run/secrets/key:ro,Z", Assert.Single(host.Binds!), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -25,13 +25,13 @@ public sealed class OwnContainerTests
     {
         Assert.Equal(8, OwnContainer.MissingOptionsOf(new ContainerInspectResponse(), State).Count);
         var elsewhere = Whole();
-        elsewhere.Mounts[1].Source = "/data/swarmd";
+        elsewhere.Mounts![1].Source = "/data/swarmd";
         Assert.StartsWith("-v STATE:STATE", Assert.Single(OwnContainer.MissingOptionsOf(elsewhere, State)), StringComparison.Ordinal);
         var weak = Whole();
         weak.HostConfig = new HostConfig { NetworkMode = "host", PidMode = "host", ReadonlyPaths = [], CapAdd = ["CAP_NET_ADMIN", "SYS_ADMIN"] };
         Assert.Equal(["--cap-add SYS_PTRACE"], OwnContainer.MissingOptionsOf(weak, State));
         var alone = Whole();
-        alone.Mounts[0].Propagation = "rprivate";
+        alone.Mounts![0].Propagation = "rprivate";
         Assert.Equal(["-v /run:/run:rshared"], OwnContainer.MissingOptionsOf(alone, State));
     }
 

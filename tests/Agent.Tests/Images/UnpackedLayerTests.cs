@@ -1,8 +1,8 @@
+using System.IO.Compression;
 using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Agent.Images;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Testing;
-using ZstdSharp;
 
 namespace SwarmOrleans.Tests.Unit.Images;
 
@@ -28,8 +28,9 @@ public sealed class UnpackedLayerTests : IBlobSource
     {
         byte[] half = [.. Archives.Layer(1, 1 << 18), .. new byte[1 << 20]];
         byte[] content = [.. half, .. half];
-        using var compressor = new Compressor();
-        var frame = compressor.Wrap(half).ToArray();
+        var buffer = new byte[ZstandardEncoder.GetMaxCompressedLength(half.Length)];
+        Assert.True(ZstandardEncoder.TryCompress(half, buffer, out var length));
+        var frame = buffer[..length];
         _stored = [.. frame, .. SkippableFrame, .. frame];
         var layers = new UnpackedLayers(this);
         using var served = new MemoryStream();
@@ -42,10 +43,12 @@ public sealed class UnpackedLayerTests : IBlobSource
         Assert.Equal(content[offset..], served.ToArray());
     }
 
-    [Fact]
-    public async Task InvalidLayer_FailsThePull()
+    [Theory]
+    [InlineData("00000000000000000000")]
+    [InlineData("28b52ffd009009000041")] // A frame with a window of 256 MiB.
+    public async Task InvalidLayer_FailsThePull(string bytes)
     {
-        _stored = new byte[100];
+        _stored = Convert.FromHexString(bytes);
         var layers = new UnpackedLayers(this);
 
         var error = await Assert.ThrowsAsync<TaskException>(() => layers.DescribeAsync(Image(), Stop));

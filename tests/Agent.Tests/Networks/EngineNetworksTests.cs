@@ -19,7 +19,7 @@ public sealed class EngineNetworksTests
         var onOwn = TaskOn(Network("lan", "macvlan"), Network("bridge", "bridge", isPredefined: true));
         onOwn.Networks[0].Aliases.Add("db");
         Assert.Equal("lan", Container(onOwn).HostConfig!.NetworkMode);
-        var (name, settings) = Assert.Single(Container(onOwn).NetworkingConfig!.EndpointsConfig);
+        var (name, settings) = Assert.Single(Container(onOwn).NetworkingConfig!.EndpointsConfig!);
         Assert.Equal("lan", name);
         Assert.Equal(["db", "web"], settings.Aliases);
     }
@@ -31,9 +31,9 @@ public sealed class EngineNetworksTests
         task.Networks[0].Aliases.Add("db");
         Assert.Null(Container(task).NetworkingConfig);
         task.Networks[0].DriverAttachmentOpts["x"] = "y";
-        var settings = Assert.Single(Container(task).NetworkingConfig!.EndpointsConfig).Value;
-        Assert.Empty(settings.Aliases);
-        Assert.Equal("y", settings.DriverOpts["x"]);
+        var settings = Assert.Single(Container(task).NetworkingConfig!.EndpointsConfig!).Value;
+        Assert.Empty(settings.Aliases!);
+        Assert.Equal("y", settings.DriverOpts!["x"]);
     }
 
     [Fact]

@@ -18,7 +18,7 @@ public sealed class LogLimitTests
     public void UnlimitedJsonFile_GetsTheLimit(string? asked, string engine, string expected)
     {
         var limited = LogLimit.Limit(Parse(asked), Parse(engine)!)!;
-        var options = limited.Config.Select(o => $"{o.Key}={o.Value}").Order(StringComparer.Ordinal);
+        var options = limited.Config!.Select(o => $"{o.Key}={o.Value}").Order(StringComparer.Ordinal);
         Assert.Equal(expected, string.Join(' ', options.Prepend(limited.Type)));
     }
 

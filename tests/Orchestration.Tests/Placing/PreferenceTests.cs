@@ -47,8 +47,8 @@ public sealed class PreferenceTests
         var counts = _world.Counts();
         Assert.Equal((0, 5), (counts[0], counts[1]));
         Assert.Equal([3, 4], new[] { counts[2..5].Sum(), counts[5..].Sum() }.Order());
-        Assert.True(counts[2..5].Max() - counts[2..5].Min() <= 1);
-        Assert.True(counts[5..].Max() - counts[5..].Min() <= 1);
+        Assert.True(counts.AsSpan(2..5).Max() - counts.AsSpan(2..5).Min() <= 1);
+        Assert.True(counts.AsSpan(5..).Max() - counts.AsSpan(5..).Min() <= 1);
     }
 
     [Fact]

@@ -15,7 +15,7 @@ internal static partial class DotNetProjects
 
     /// <summary>Also one that is published from a Dockerfile.</summary>
     public static bool IsProject(IResource resource) =>
-        resource is ProjectResource || resource.HasAnnotationOfType<IProjectMetadata>();
+        resource is IDotnetProgramResource || resource.HasAnnotationOfType<IProjectMetadata>();
 
     /// <summary>Adds what the app host's callbacks have left unset.</summary>
     public static void Complete(ComposeProject project, IResource resource, JsonObject service, bool isJob)

@@ -40,7 +40,7 @@ internal static class Replacements
     /// <summary>For an endpoint of a resource that has no service.</summary>
     public static string ForEndpoint(IResource resource)
     {
-        var replacement = resource is ExecutableResource
+        var replacement = resource is ExecutableResource and not IDotnetProgramResource
             ? "call PublishAsDockerFile on it"
             : "deploy it to this environment, or pass its address with AddExternalService or AddConnectionString";
         return $"it refers to an endpoint of {resource.Name}, which is not deployed to this swarm; {replacement}";

@@ -51,7 +51,7 @@ public sealed class StackSampleTests : IAsyncDisposable
             }
         }
 
-        await Console.Out.WriteLineAsync($"{files} of {files} files, {differences.Count} differing fields");
+        Console.WriteLine($"{files} of {files} files, {differences.Count} differing fields");
         Assert.All(differences, d => Assert.True(Differences.Any(known => d.Contains(known, StringComparison.Ordinal)), d));
     }
 
