@@ -34,7 +34,8 @@ new_machine() { # NAME [TREE [PACKAGE-VERSION]]
 }
 
 in_app_host() { # COMMAND...
-  on "$user" env -C "$machine/$example/${example^}.AppHost" -u DOCKER_API_VERSION HOME="$machine/home" DOTNET_ROLL_FORWARD=Major NuGetAudit=false ContainerBaseImage=$registry/runtime:11 \
+  on "$user" env -C "$machine/$example/${example^}.AppHost" -u DOCKER_API_VERSION HOME="$machine/home" \
+    PATH="$lab/tools:$PATH" DOTNET_ROLL_FORWARD=Major NuGetAudit=false ContainerBaseImage=$registry/runtime:11 \
     DOTNET_CONTAINER_INSECURE_REGISTRIES=$registry NO_COLOR=1 "$@"
 }
 aspire() { in_app_host timeout 1500 "$lab/tools/aspire" "$@" --non-interactive 2>&1 | tee -a "$lab/aspire.log"; }

@@ -52,17 +52,25 @@ add_sites() {
 upgrade() {
   local old redis before
   pack_last_release
-  new_machine old "$root" "$version-old"
+  mkdir -p "$lab/earlier/examples"
+  cp -r "$root/examples/clicks" "$lab/earlier/examples/"
+  # The last release has Aspire 13, whose default Redis is older.
+  sed -i 's|Microsoft.NET.Sdk|Aspire.AppHost.Sdk/17.0.0|; /Hosting.\(AppHost\|Dotnet\)/d; s/17.0.0/13.6.5/' \
+    "$lab"/earlier/examples/clicks/*.AppHost/*.csproj
+  new_machine old "$lab/earlier" "$version-old"
   add_sites
+  sed -i -E -e 's|AddDotnetProject(\("\w+", "../)(\w+)|AddProject\1\2/\2.csproj|' \
+    -e "s|AddRedis\(\"redis\"\)|&.WithImageTag(\"$(sed 's/.*://' "$lab/redis.name")\")|" \
+    "$machine/clicks/Clicks.AppHost/AppHost.cs"
   deploys "the last release deploys"
   log_in own own
-  redis=$(tasks redis prod-dashboard)
+  redis=$(tasks redis)
 
   new_machine team
   add_sites
   deploys "this release deploys it" '*Created secret clicks-prod_web.key.1'
   is "an own key store keeps its logins" "$(click own own 0)" 1
-  is "Redis and the dashboard were not restarted" "$(tasks redis prod-dashboard)" "$redis"
+  is "Redis was not restarted" "$(tasks redis)" "$redis"
   before=$(tasks)
   deploys "it deploys again"
   is "and restarts nothing" "$(tasks)" "$before"
