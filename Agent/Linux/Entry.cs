@@ -12,6 +12,7 @@ internal sealed class Entry : IDisposable
 {
     private const int ReadWrite = 2;
     private const int NonBlocking = 0x800;
+    private const int SetStatusFlags = 4;
     private const int CloseOnExec = 0x80000;
     private const int PathOnly = 0x200000;
     private const int AtNoFollow = 0x100;
@@ -61,8 +62,23 @@ internal sealed class Entry : IDisposable
     public bool Has(byte[] name) => Statx(Handle, name, AtNoFollow, out _) == 0 || LastError != NoEntry;
 
     /// <summary>Opens a regular file or a directory.</summary>
-    public SafeFileHandle OpenContent(bool writes = false) =>
-        new((nint)Check(Open(Path, (writes ? ReadWrite : 0) | NonBlocking | CloseOnExec), "open"), ownsHandle: true);
+    public SafeFileHandle OpenContent(bool writes = false)
+    {
+        // Without O_NONBLOCK, open would wait for another process's lease.
+        var descriptor = Check(Open(Path, (writes ? ReadWrite : 0) | NonBlocking | CloseOnExec), "open");
+        var file = new SafeFileHandle((nint)descriptor, ownsHandle: true);
+        try
+        {
+            // RandomAccess ignores the offsets of reads and writes while a file has that flag.
+            Check(ControlDescriptor(file, SetStatusFlags, 0), "clear O_NONBLOCK");
+            return file;
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+    }
 
     public IEnumerable<byte[]> Names()
     {
