@@ -80,7 +80,7 @@ public sealed partial class CfsslClient(SecurityConfig security, TimeProvider ti
         catch (Exception e) when (e is SocketException or IOException or AuthenticationException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return e.Message;
+            return e is AuthenticationException ? e.GetBaseException().Message : e.Message;
         }
     }
 

@@ -35,7 +35,8 @@ public static class StreamDialer
         {
             owner?.Dispose();
             cancellationToken.ThrowIfCancellationRequested();
-            throw new NodeStreamException($"cannot reach {peer} through the manager at {address}: {(timeout.IsCancellationRequested ? "timed out" : e.Message)}", isTransient: true, e);
+            var cause = e is AuthenticationException ? e.GetBaseException() : e;
+            throw new NodeStreamException($"cannot reach {peer} through the manager at {address}: {(timeout.IsCancellationRequested ? "timed out" : cause.Message)}", isTransient: true, e);
         }
     }
 }

@@ -30,7 +30,7 @@ public static class ForeignManager
     private static bool IsUntrusted(Exception? failure) => failure switch
     {
         null or CertificateTimeException => false,
-        AuthenticationException => true,
+        AuthenticationException refusal => refusal.InnerException is not CertificateTimeException,
         RpcException rpc => IsUntrusted(rpc.Status.DebugException),
         _ => IsUntrusted(failure.InnerException),
     };
