@@ -5,12 +5,13 @@ using Microsoft.AspNetCore.Http.Features;
 namespace SwarmOrleans.Proxy;
 
 /// <summary>
-/// Lets HTTP/2 paths with bytes above ASCII past Kestrel, which refuses them: each becomes DEL and two letters. It
-/// only decodes.
+/// Lets HTTP/2 paths with # or bytes above ASCII past Kestrel, which refuses them: each becomes a backtick and two
+/// letters, as does a backtick. It only decodes.
 /// </summary>
 internal sealed class PathEncoding : Encoding
 {
-    private const char Escape = '\x7F';
+    private const char Escape = '`';
+    private const byte Delete = 0x7F;
 
     public static PathEncoding Instance { get; } = new();
 
@@ -45,7 +46,7 @@ internal sealed class PathEncoding : Encoding
         var length = count;
         foreach (var value in bytes.AsSpan(index, count))
         {
-            length += value >= Escape ? 2 : 0;
+            length += IsEscaped(value) ? 2 : 0;
         }
 
         return length;
@@ -56,7 +57,7 @@ internal sealed class PathEncoding : Encoding
         var next = charIndex;
         foreach (var value in bytes.AsSpan(byteIndex, byteCount))
         {
-            if (value >= Escape)
+            if (IsEscaped(value))
             {
                 chars[next++] = Escape;
                 chars[next++] = (char)('a' + (value >> 4));
@@ -79,4 +80,6 @@ internal sealed class PathEncoding : Encoding
         throw new NotSupportedException();
 
     public override int GetMaxByteCount(int charCount) => throw new NotSupportedException();
+
+    private static bool IsEscaped(byte value) => value is >= Delete or (byte)'#' or (byte)Escape;
 }

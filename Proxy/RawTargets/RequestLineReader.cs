@@ -9,11 +9,14 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 namespace SwarmOrleans.Proxy;
 
 /// <summary>
-/// Lets HTTP/1 targets with bytes above ASCII past Kestrel, which refuses them: it remembers such a target, and
+/// Lets HTTP/1 targets with # or bytes above ASCII past Kestrel, which refuses them: it remembers such a target, and
 /// overwrites those bytes. Lengths and line ends stay, so the framing cannot change.
 /// </summary>
 internal sealed class RequestLineReader(PipeReader input, PipeWriter output) : PipeReader, IDuplexPipe
 {
+    private static readonly SearchValues<byte> Refused =
+        SearchValues.Create([(byte)'#', .. Enumerable.Range(0x80, 0x80).Select(value => (byte)value)]);
+
     private bool _expectsRequest = true;
 
     /// <summary>The current request's target; null if Kestrel has it unchanged.</summary>
@@ -93,19 +96,20 @@ internal sealed class RequestLineReader(PipeReader input, PipeWriter output) : P
         }
 
         _expectsRequest = false;
-        if (line.IsSingleSegment && Ascii.IsValid(line.FirstSpan))
+        if (line.IsSingleSegment && !line.FirstSpan.ContainsAny(Refused))
         {
             return;
         }
 
-        if (Encoding.Latin1.GetString(line).Split(' ') is [var method, var target, _] && !Ascii.IsValid(target))
+        if (Encoding.Latin1.GetString(line).Split(' ') is [var method, var target, _]
+            && target.Any(character => Refused.Contains((byte)character)))
         {
             MaskedTarget = target;
             foreach (var segment in line.Slice(method.Length + 1, target.Length))
             {
                 foreach (ref var value in MemoryMarshal.AsMemory(segment).Span)
                 {
-                    value = Ascii.IsValid(value) ? value : (byte)'_';
+                    value = Refused.Contains(value) ? (byte)'_' : value;
                 }
             }
         }
