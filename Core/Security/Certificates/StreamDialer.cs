@@ -36,7 +36,9 @@ public static class StreamDialer
             owner?.Dispose();
             cancellationToken.ThrowIfCancellationRequested();
             var cause = e is AuthenticationException ? e.GetBaseException() : e;
-            throw new NodeStreamException($"cannot reach {peer} through the manager at {address}: {(timeout.IsCancellationRequested ? "timed out" : cause.Message)}", isTransient: true, e);
+            var reason = timeout.IsCancellationRequested ? "timed out" : cause.Message;
+            throw new NodeStreamException(
+                $"cannot reach {peer} through the manager at {address}: {reason}", isTransient: true, e);
         }
     }
 }
