@@ -19,6 +19,7 @@ public sealed class ExtendedRunnerTests : IAsyncLifetime
             cp "$1/tests/run-extended" tests
             cp "$1"/tests/extended/*.sh tests/extended
             echo artifacts > .gitignore
+            echo '{ "sdk": { "version": "11.0.100" } }' > global.json
             echo 'echo 0.5.0+0123456789' > swarmd
             chmod +x swarmd
             git init -q
@@ -68,7 +69,7 @@ public sealed class ExtendedRunnerTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("", "4 of 5 extended checks have no pass since v1: long old broken absent\nstatus 1")]
+    [InlineData("", "4 of 5 extended checks have no pass on .NET 11 since v1: long old broken absent\nstatus 1")]
     [InlineData("recent", "status 0")]
     public async Task Release_NeedsPassesSinceThePreviousTag(string names, string expected)
     {
@@ -83,6 +84,20 @@ public sealed class ExtendedRunnerTests : IAsyncLifetime
         Assert.EndsWith("since v1: recent", await ShellAsync($"{Run} --unproven recent"));
     }
 
+    [Theory]
+    [InlineData("11.0.200", "status 0")]
+    [InlineData("12.0.100", "1 of 1 extended checks have no pass on .NET 12 since v1: recent\nstatus 1")]
+    public async Task PassOnAnEarlierMajorDotNet_DoesNotCountForARelease(string sdk, string expected)
+    {
+        await ShellAsync($"""
+            git tag v1 HEAD~
+            sed -i s/11.0.100/{sdk}/ global.json
+            git -c user.name=a -c user.email=a@b commit -qam sdk
+            """);
+
+        Assert.Equal(expected, await ShellAsync($"{Run} --unproven recent; echo status $?"));
+    }
+
     [Fact]
     public async Task CheckForAnotherMachine_RunsOnlyByName_AndHoldsUpNoRelease()
     {
@@ -91,7 +106,7 @@ public sealed class ExtendedRunnerTests : IAsyncLifetime
         Assert.DoesNotContain("far", await ShellAsync($"{Run} --list"));
         Assert.EndsWith("1 passed, 0 failed, 0 skipped", await ShellAsync($"{Run} far"));
         Assert.Equal(
-            "far has no pass since v1, and needs a GPU\nstatus 0",
+            "far has no pass on .NET 11 since v1, and needs a GPU\nstatus 0",
             await ShellAsync($"{Run} --unproven far; echo status $?"));
     }
 
