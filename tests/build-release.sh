@@ -13,7 +13,19 @@ build_programs() {
   dotnet build "$tree/Cli" -c Release -v q
 }
 build_tests() { dotnet build "$tree/tests/EndToEnd.Tests" -c Release -v q; }
-build_package() { "$tree/package" linux-x64; }
+# A package gets a fixed patch of .NET 10: not every feed has the native runtime of the one that the SDK picks.
+build_package() {
+  cat > "$tree/runtime.targets" << 'END'
+<Project>
+  <ItemGroup>
+    <KnownFrameworkReference Update="@(KnownFrameworkReference)" LatestRuntimeFrameworkVersion="10.0.12" />
+    <KnownRuntimePack Update="@(KnownRuntimePack)" LatestRuntimeFrameworkVersion="10.0.12" />
+    <KnownILCompilerPack Update="@(KnownILCompilerPack)" ILCompilerPackVersion="10.0.12" />
+  </ItemGroup>
+</Project>
+END
+  CustomBeforeMicrosoftCommonTargets=$tree/runtime.targets "$tree/package" linux-x64
+}
 build_nuget() { "$tree/package" nuget; }
 
 # The release keeps its target framework, so its package has the .NET of its time. Its other programs run on today's.
