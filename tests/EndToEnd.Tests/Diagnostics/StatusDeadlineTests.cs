@@ -27,7 +27,7 @@ public sealed class StatusDeadlineTests : LabTest
 
         await host.Swarmd.Process.KillAsync();
         await host.Swarmd.StartAsync("--advertise-remote-api", $"{Lab.Options.Subnet}.99:4242");
-        await UntilAsync(host, "status --stack shop", 1, "waits for the other managers");
+        await UntilAsync(host, "status --stack shop", 1, $"has the new address {Lab.Options.Subnet}.99:4242");
 
         host.AddressDelay = TimeSpan.FromHours(1);
         await host.PowerOffAsync();
