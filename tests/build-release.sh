@@ -13,11 +13,11 @@ build_programs() {
   dotnet build "$tree/Cli" -c Release -v q
 }
 build_tests() { dotnet build "$tree/tests/EndToEnd.Tests" -c Release -v q; }
-# A package gets a fixed patch of .NET 10: not every feed has the native runtime of the one that the SDK picks.
+# A package on .NET 10 gets a fixed patch: not every feed has the native runtime of the one that the SDK picks.
 build_package() {
   cat > "$tree/runtime.targets" << 'END'
 <Project>
-  <ItemGroup>
+  <ItemGroup Condition="'$(TargetFramework)' == 'net10.0'">
     <KnownFrameworkReference Update="@(KnownFrameworkReference)" LatestRuntimeFrameworkVersion="10.0.12" />
     <KnownRuntimePack Update="@(KnownRuntimePack)" LatestRuntimeFrameworkVersion="10.0.12" />
     <KnownILCompilerPack Update="@(KnownILCompilerPack)" ILCompilerPackVersion="10.0.12" />
