@@ -61,9 +61,9 @@ public sealed class HandshakeTests : IDisposable
     [InlineData("other cluster", 100, true)]
     public async Task ManagerWithAWrongClock_IsRefused_ButEndsNoNodeOfItsCluster(string kind, int days, bool isFinal)
     {
-        var failure = await FailureOfAsync(Issue("worker").ClientOptions(), Issue(kind, days).ServerOptions());
+        var (failure, _) = await FailuresOfAsync(Issue("worker").ClientOptions(), Issue(kind, days).ServerOptions());
 
-        Assert.NotNull(failure);
+        Assert.IsType<AuthenticationException>(failure);
         var refusal = Record.Exception(() => ForeignManager.Refuse(failure, "m1:2377", hadSession: false));
         Assert.Equal(isFinal, refusal is JoinException);
     }
@@ -76,9 +76,10 @@ public sealed class HandshakeTests : IDisposable
 
     private static async Task<bool> SucceedsAsync(
         SslClientAuthenticationOptions clientOptions, SslServerAuthenticationOptions serverOptions) =>
-        await FailureOfAsync(clientOptions, serverOptions) is null;
+        await FailuresOfAsync(clientOptions, serverOptions) is (null, null);
 
-    private static async Task<AuthenticationException?> FailureOfAsync(
+    // A refusal fails both sides, in either order. Only the side that refuses knows why.
+    private static async Task<(Exception? Client, Exception? Server)> FailuresOfAsync(
         SslClientAuthenticationOptions clientOptions, SslServerAuthenticationOptions serverOptions)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -88,19 +89,22 @@ public sealed class HandshakeTests : IDisposable
         using var accepted = await listener.AcceptTcpClientAsync(Stop);
         await using var client = new SslStream(dialing.GetStream());
         await using var server = new SslStream(accepted.GetStream());
-        Task[] sides =
-        [
-            client.AuthenticateAsClientAsync(clientOptions, Stop),
-            server.AuthenticateAsServerAsync(serverOptions, Stop),
-        ];
+        var clientFailure = FailureOfAsync(client.AuthenticateAsClientAsync(clientOptions, Stop), dialing);
+        var serverFailure = FailureOfAsync(server.AuthenticateAsServerAsync(serverOptions, Stop), accepted);
+        return (await clientFailure, await serverFailure);
+    }
+
+    private static async Task<Exception?> FailureOfAsync(Task handshake, TcpClient connection)
+    {
         try
         {
-            await await Task.WhenAny(sides);
-            await Task.WhenAll(sides);
+            await handshake;
             return null;
         }
-        catch (AuthenticationException e)
+        catch (Exception e) when (e is AuthenticationException or IOException)
         {
+            // The other side may still wait for a message.
+            connection.Close();
             return e;
         }
     }
