@@ -104,6 +104,13 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
         return _channels[^1];
     }
 
+    /// <summary>A connection as that node, without the gRPC client.</summary>
+    public HttpClient CreateHttpClient(string nodeId, NodeRole role)
+    {
+        var node = new SecurityConfig(Identities.Issue(nodeId, role, _root).Identity);
+        return new HttpClient(node.CreateHandler()) { BaseAddress = new Uri(Url) };
+    }
+
     public async ValueTask DisposeAsync()
     {
         _channels.ForEach(c => c.Dispose());

@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using System.Net;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
@@ -19,8 +21,7 @@ namespace SwarmOrleans.Tests.Unit.Silo;
 public sealed class HostileWorkerTests : IAsyncDisposable
 {
     private const int RequestsOfEachKind = 80;
-    private const int MaxAttempts = 5;
-    private const long StreamClosed = 5;
+    private const long Http2Cancel = 8;
 
     private static readonly StatusCode[] Proper =
     [
@@ -48,16 +49,17 @@ public sealed class HostileWorkerTests : IAsyncDisposable
             new Network { Id = "net", Spec = new NetworkSpec { Annotations = new Annotations { Name = "web" }, Attachable = true } },
             TaskOf("t1", "n1", TaskState.Assigned),
             TaskOf("t2", "n2", TaskState.Running));
-        var worker = _api.Connect("n1", NodeRole.Worker);
+        using var worker = _api.CreateHttpClient("n1", NodeRole.Worker);
+        using var channel = GrpcChannel.ForAddress(worker.BaseAddress!, new GrpcChannelOptions { HttpClient = worker });
         var loops = Loops().Select(l => l.RunAsync(1, _life.Token)).Append(_api.Dispatcher.RunAsync(_life.Token)).ToList();
-        using var session = new Dispatcher.DispatcherClient(worker).Session(
+        using var session = new Dispatcher.DispatcherClient(channel).Session(
             new SessionRequest { Description = new NodeDescription { Hostname = "n1" } }, cancellationToken: _life.Token);
         Assert.True(await session.ResponseStream.MoveNext(_life.Token));
         var id = session.ResponseStream.Current.SessionId;
         string[] known = [id, id, id, id, "n1", "n2", "m1", "t1", "t2", "s1", "net", "web", "10.0.0.5", "cluster1"];
         var answers = new ConcurrentBag<(string Method, StatusCode Code)>();
         await Parallel.ForEachAsync(Requests(known), new ParallelOptions { MaxDegreeOfParallelism = 24 }, async (request, _) =>
-            answers.Add((request.Method.Name, await AnswerInTimeAsync(worker, request.Method, request.Messages))));
+            answers.Add((request.Method.Name, await AnswerAsync(worker, request.Method, request.Messages))));
 
         TestContext.Current.TestOutputHelper!.WriteLine(string.Join('\n', answers.CountBy(a => a).OrderBy(a => a.Key.Method).Select(a => $"{a.Key.Method} {a.Key.Code} {a.Value}")));
         Assert.Empty(answers.Where(a => !Proper.Contains(a.Code)).Distinct());
@@ -107,73 +109,42 @@ public sealed class HostileWorkerTests : IAsyncDisposable
         }
     }
 
-    // The client can leave a write pending after its call has ended, even past the call's deadline.
-    private async Task<StatusCode> AnswerInTimeAsync(GrpcChannel worker, MethodDescriptor method, List<byte[]> messages)
+    // The gRPC client can send data after it has reset a stream, which closes the connection under every other call.
+    // So each request is sent whole, and only the manager ends it.
+    private async Task<StatusCode> AnswerAsync(HttpClient worker, MethodDescriptor method, List<byte[]> messages)
     {
-        for (var attempt = 1; ; attempt++)
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"/{method.Service.FullName}/{method.Name}")
         {
-            try
-            {
-                return await AnswerAsync(worker, method, messages).WaitAsync(TimeSpan.FromSeconds(25), _life.Token);
-            }
-            catch (TimeoutException)
-            {
-                return StatusCode.DeadlineExceeded;
-            }
-            catch (Exception e) when (attempt < MaxAttempts && IsClosedConnection(e))
-            {
-                // The manager has not answered this request, so it is sent again.
-            }
+            Version = HttpVersion.Version20,
+            Content = new ByteArrayContent(BodyOf(messages)),
+        };
+        request.Content.Headers.Add("content-type", "application/grpc");
+        request.Headers.Add("grpc-timeout", method.IsServerStreaming ? "200m" : "20S");
+        try
+        {
+            using var response = await worker.SendAsync(request, _life.Token);
+            var headers = response.Headers.Concat(response.TrailingHeaders);
+            return Enum.Parse<StatusCode>(headers.Single(h => h.Key == "grpc-status").Value.Single());
+        }
+        catch (HttpRequestException e) when (e.GetBaseException() is HttpProtocolException { ErrorCode: Http2Cancel })
+        {
+            // At the deadline, the manager resets the stream.
+            return StatusCode.DeadlineExceeded;
         }
     }
 
-    // A client that is short of CPU can write to a stream that has ended. The server then closes the connection, as
-    // HTTP/2 requires, and that ends every other call on it.
-    private static bool IsClosedConnection(Exception? error) => error switch
+    private static byte[] BodyOf(List<byte[]> messages)
     {
-        null => false,
-        HttpProtocolException protocol => protocol.ErrorCode == StreamClosed,
-        RpcException call => IsClosedConnection(call.Status.DebugException),
-        _ => IsClosedConnection(error.InnerException),
-    };
-
-    private async Task<StatusCode> AnswerAsync(GrpcChannel worker, MethodDescriptor method, List<byte[]> messages)
-    {
-        var bytes = Marshallers.Create(b => b, b => b);
-        var called = new Method<byte[], byte[]>(MethodType.DuplexStreaming, method.Service.FullName, method.Name, bytes, bytes);
-        using var call = worker.CreateCallInvoker().AsyncDuplexStreamingCall(called, null, new CallOptions(deadline: DateTime.UtcNow.AddSeconds(20)));
-        try
+        using var body = new MemoryStream();
+        var prefix = new byte[5];
+        foreach (var message in messages)
         {
-            foreach (var message in messages)
-            {
-                await call.RequestStream.WriteAsync(message);
-            }
-
-            await call.RequestStream.CompleteAsync();
-
-            // A call that is cancelled while it writes can send data after its reset, which ends the whole connection.
-            using var reading = CancellationTokenSource.CreateLinkedTokenSource(_life.Token);
-            if (method.IsServerStreaming)
-            {
-                reading.CancelAfter(TimeSpan.FromMilliseconds(200));
-            }
-
-            while (await call.ResponseStream.MoveNext(reading.Token))
-            {
-            }
-
-            return StatusCode.OK;
+            BinaryPrimitives.WriteInt32BigEndian(prefix.AsSpan(1), message.Length);
+            body.Write(prefix);
+            body.Write(message);
         }
-        catch (RpcException e) when (!IsClosedConnection(e))
-        {
-            return e.StatusCode;
-        }
-        catch (InvalidOperationException)
-        {
-            // The manager had answered before all was sent.
-            var status = call.GetStatus();
-            return IsClosedConnection(status.DebugException) ? throw new RpcException(status) : status.StatusCode;
-        }
+
+        return body.ToArray();
     }
 
     private ILeaderLoop[] Loops() =>
