@@ -22,6 +22,16 @@ public sealed class LostPrimaryTests : ContinuousLabTest
 
     private static double NumberOf(string text) => double.Parse(text, CultureInfo.InvariantCulture);
 
+    // Each thousand rows has its own timeout, so a stall fails and a busy machine does not.
+    private static async Task UntilWrittenAsync(string file, int rows)
+    {
+        for (var goal = rows % 1000; goal <= rows; goal += 1000)
+        {
+            await Wait.UntilAsync(
+                $"{goal} rows are written", () => File.Exists(file) && File.ReadLines(file).Count() > goal);
+        }
+    }
+
     private async Task RunLossesAsync(int major)
     {
         await OpenAsync(new LabOptions { Managers = 3, DiskMegabytes = 4096 }, major);
@@ -54,13 +64,13 @@ public sealed class LostPrimaryTests : ContinuousLabTest
         var first = await SqlAsync("select coalesce(max(i), 0) + 1 from n");
         var count = $"""
             seq {first} 9999999 | sed 's/.*/insert into n values (&) returning i;/' |
-              {Login} timeout 200 psql -qAtX -v ON_ERROR_STOP=1 2> /dev/null |
+              {Login} timeout 900 psql -qAtX -v ON_ERROR_STOP=1 2> /dev/null |
               while read -r row; do echo "$row $EPOCHREALTIME"; done > acknowledged{round}
             """;
-        var load = await Client.StartAsync($"pgbench{round}", "env", [.. Login.Split(' '), "pgbench", "-nc4", "-T200"]);
+        var load = await Client.StartAsync($"pgbench{round}", "env", [.. Login.Split(' '), "pgbench", "-nc4", "-T900"]);
         var counter = await Client.StartAsync($"counter{round}", "bash", "-c", count);
         var file = Client.PathOf($"acknowledged{round}");
-        await Wait.UntilAsync("rows are written", () => File.Exists(file) && File.ReadLines(file).Count() > rows);
+        await UntilWrittenAsync(file, rows);
         await LoseAsync(Server);
         await load.KillAsync();
         await counter.KillAsync();
