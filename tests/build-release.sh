@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Builds an earlier release once, in artifacts/releases, and prints the path of the result.
-# Usage: tests/build-release.sh COMMIT programs|tests|package|nuget
+# Usage: tests/build-release.sh COMMIT programs|tests|package|nuget|standalone
 set -euo pipefail
 cd "$(dirname "$0")/.."
 commit=$(git rev-parse --verify --short=7 "${1:?COMMIT}^{commit}")
-kind=${2:?programs, tests, package or nuget}
+kind=${2:?programs, tests, package, nuget or standalone}
 tree=$PWD/artifacts/releases/$commit
 export RunAnalyzers=false
 
@@ -14,7 +14,7 @@ build_programs() {
 }
 build_tests() { dotnet build "$tree/tests/EndToEnd.Tests" -c Release -v q; }
 # A package on .NET 10 gets a fixed patch: not every feed has the native runtime of the one that the SDK picks.
-build_package() {
+with_fixed_runtime() { # COMMAND...
   cat > "$tree/runtime.targets" << 'END'
 <Project>
   <ItemGroup Condition="'$(TargetFramework)' == 'net10.0'">
@@ -24,7 +24,17 @@ build_package() {
   </ItemGroup>
 </Project>
 END
-  CustomBeforeMicrosoftCommonTargets=$tree/runtime.targets "$tree/package" linux-x64
+  CustomBeforeMicrosoftCommonTargets=$tree/runtime.targets "$@"
+}
+build_package() { with_fixed_runtime "$tree/package" linux-x64; }
+# The first commits have no script that makes a package.
+build_standalone() {
+  local project
+  for project in Node Cli; do
+    with_fixed_runtime dotnet publish "$tree/$project" -c Release --use-current-runtime --self-contained -v q \
+      --artifacts-path "$tree/artifacts/standalone" -o "$tree/standalone" -p:PublishSingleFile=true \
+      -p:IncludeNativeLibrariesForSelfExtract=true -p:PublishReadyToRun=false -p:DebugType=none
+  done
 }
 build_nuget() { "$tree/package" nuget; }
 
@@ -52,4 +62,5 @@ case $kind in
   tests) echo "$tree" ;;
   package) ls "$tree"/artifacts/packages/*_amd64.deb ;;
   nuget) echo "$tree/artifacts/packages" ;;
+  standalone) echo "$tree/standalone" ;;
 esac

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs, upgrades and removes the Debian package on two new Debian machines: folders made by debootstrap, with a network each. The daemons run with the
 # command line of their systemd unit, and a service runs on both machines from the first version to the last. As root, on Debian; takes some minutes.
-# Usage: tests/install.sh [[OLD.deb] NEW.deb]; what is not given is built from a clean clone, the old one from the first commit whose state is kept.
+# Usage: tests/install.sh [[OLD.deb] NEW.deb]; what is not given is built: the new one from a clean clone, the old one from the first commit whose state is kept.
 # DEBIAN names a folder that keeps the images for later runs.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -59,21 +59,18 @@ install() { cp "$2" "$work/$1/root/tmp/package.deb" && inside "$1" apt-get insta
 if [ $# -eq 2 ]; then
   old=$(realpath "$1") new=$(realpath "$2")
 else
-  say 'packages from clean clones'
+  say 'the packages'
   git clone -q "file://$PWD" "$work/new"
   [ $# -eq 1 ] || (cd "$work/new" && ./package "$platform" > /dev/null)
   new=$(realpath "${1:-$(ls "$work"/new/artifacts/packages/*.deb)}")
-  git clone -q "file://$PWD" "$work/old"
-  git -C "$work/old" checkout -q 5c3830d
-  for project in Node Cli; do
-    (cd "$work/old" && dotnet publish $project -c Release -r "$platform" --self-contained -o "programs/$platform" -v q -p:RunAnalyzers=false \
-      -p:PublishSingleFile=true -p:IncludeNativeLibrariesForSelfExtract=true -p:PublishReadyToRun=false -p:DebugType=none > /dev/null)
-  done
+  programs=$(tests/build-release.sh 5c3830d standalone)
+  mkdir "$work/old"
+  cp -r "$programs" "$work/old/$platform"
   # That commit has no unit of its own, and its swarmd refuses the later options.
   sed -i 's|^ExecStart=.*|ExecStart=/usr/bin/swarmd --listen-control-api /run/swarmd.sock $SWARMD_OPTIONS|' \
     "$work/new/deploy/debian/swarmd.service"
-  touch "$work/old/programs/$platform/THIRD-PARTY-NOTICES"
-  "$work/new/deploy/debian/build" "$work/old/programs/$platform" 0.0.1 "$work" > /dev/null
+  touch "$work/old/$platform/THIRD-PARTY-NOTICES"
+  "$work/new/deploy/debian/build" "$work/old/$platform" 0.0.1 "$work" > /dev/null
   old=$(ls "$work"/*.deb)
 fi
 

@@ -21,10 +21,7 @@ say() { echo "== $1"; }
 await() { for _ in $(seq 900); do if "${@:2}"; then return; fi; sleep 0.2; done; fail "not within three minutes: $1"; }
 
 if [ -z "${OLD:-}" ]; then
-  git clone -q "file://$PWD" "$work/old"
-  git -C "$work/old" checkout -q "${1:-5c3830d}"
-  (cd "$work/old" && dotnet build -c Release Node -v q -p:RunAnalyzers=false > /dev/null)
-  OLD=$work/old/artifacts/bin/Node/release/swarmd
+  OLD=$(tests/build-release.sh "${1:-5c3830d}" programs)/Node/release/swarmd
 fi
 if [ -z "${NEW:-}" ]; then
   for project in Node Cli; do dotnet build -c Release $project -v q > /dev/null; done
