@@ -27,6 +27,12 @@ public interface IRepository
     /// <summary>Removes the locks of processes that have died.</summary>
     Task UnlockAsync(CancellationToken cancellationToken);
 
+    /// <summary>Its locks. It fails if one is released meanwhile.</summary>
+    Task<IReadOnlyList<RepositoryLock>> ListLocksAsync(CancellationToken cancellationToken);
+
+    /// <summary>Removes every lock, whether its owner runs or not.</summary>
+    Task RemoveAllLocksAsync(CancellationToken cancellationToken);
+
     /// <summary>Its snapshots.</summary>
     Task<SnapshotList> ListAsync(CancellationToken cancellationToken);
 

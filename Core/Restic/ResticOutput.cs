@@ -41,6 +41,10 @@ internal static partial class ResticOutput
         Parse(output, "a configuration", root =>
             Convert.ToHexStringLower(Convert.FromHexString(root.GetProperty("id").ToString())));
 
+    /// <summary>The lock of <c>cat lock</c>.</summary>
+    public static RepositoryLock LockOf(string output) => Parse(output, "a lock", root => new RepositoryLock(
+        root.GetProperty("hostname").ToString().Split('.')[0], root.GetProperty("exclusive").GetBoolean()));
+
     private static SnapshotList ListOf(JsonElement root, bool isWhole)
     {
         List<BackupSnapshot> complete = [];

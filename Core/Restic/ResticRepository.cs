@@ -21,6 +21,22 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     public Task UnlockAsync(CancellationToken cancellationToken) =>
         launcher.RunAsync(Quick("unlock"), cancellationToken);
 
+    public async Task<IReadOnlyList<RepositoryLock>> ListLocksAsync(CancellationToken cancellationToken)
+    {
+        var ids = await launcher.RunAsync(Quick("list", "locks", "--no-lock", "--quiet"), cancellationToken);
+        var locks = new List<RepositoryLock>();
+        foreach (var id in ids.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var output = await launcher.RunAsync(Quick("cat", "lock", "--no-lock", "--quiet", id), cancellationToken);
+            locks.Add(ResticOutput.LockOf(output));
+        }
+
+        return locks;
+    }
+
+    public Task RemoveAllLocksAsync(CancellationToken cancellationToken) =>
+        launcher.RunAsync(Quick("unlock", "--remove-all"), cancellationToken);
+
     public async Task<SnapshotList> ListAsync(CancellationToken cancellationToken)
     {
         // Without a lock, a snapshot can be replaced between being listed and being read. So one is unreadable only

@@ -40,6 +40,8 @@ internal static class OffsiteBackupServices
             s.Get<SeriesGuard>(),
             s.Time(),
             s.Logger<OffsiteBackupLoop>()));
+        services.AddLeaderLoop((store, s) => new AbandonedLockLoop(
+            store, s.Get<TargetRepositories>(), s.Time(), s.Logger<AbandonedLockLoop>()));
         services.AddLeaderLoop((store, s) => new BackupTrialLoop(store, s.Get<BackupVerifier>(), s.Time()));
         services.AddLeaderLoop((store, s) => new RestoreLoop(
             store, s.Get<RestoreJobs>(), s.Time(), s.Logger<RestoreLoop>()));

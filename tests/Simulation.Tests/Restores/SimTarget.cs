@@ -70,6 +70,11 @@ internal sealed class SimTarget(SimWorld world) : IRepositories, IClusterUploads
 
         public Task UnlockAsync(CancellationToken cancellationToken) => target.ReachAsync(cancellationToken);
 
+        public Task<IReadOnlyList<RepositoryLock>> ListLocksAsync(CancellationToken cancellationToken) =>
+            Task.FromResult<IReadOnlyList<RepositoryLock>>([]);
+
+        public Task RemoveAllLocksAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
         public Task PruneAsync(CancellationToken cancellationToken) => target.ReachAsync(cancellationToken);
 
         public async Task<SnapshotList> ListAsync(CancellationToken cancellationToken)

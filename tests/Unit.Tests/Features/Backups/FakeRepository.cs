@@ -28,6 +28,8 @@ internal sealed class FakeRepository : IRepository
 
     public bool IsLocked { get; set; }
 
+    public List<RepositoryLock> Locks { get; } = [];
+
     public List<BackupSnapshot> Snapshots => _snapshots.ConvertAll(entry => entry.Snapshot);
 
     public int Count => _snapshots.Count;
@@ -91,6 +93,15 @@ internal sealed class FakeRepository : IRepository
     public Task PruneAsync(CancellationToken cancellationToken) => Task.FromResult(Prunes++);
 
     public Task UnlockAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task<IReadOnlyList<RepositoryLock>> ListLocksAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<RepositoryLock>>([.. Locks]);
+
+    public Task RemoveAllLocksAsync(CancellationToken cancellationToken)
+    {
+        Locks.Clear();
+        return Task.CompletedTask;
+    }
 
     public Task CompleteAsync(Upload upload, CancellationToken cancellationToken) => Task.CompletedTask;
 

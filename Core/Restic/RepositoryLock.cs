@@ -1,0 +1,6 @@
+namespace SwarmOrleans.Restic;
+
+/// <summary>A lock in a repository.</summary>
+/// <param name="Hostname">Of the machine that has taken it, without a domain, like a node's default name.</param>
+/// <param name="IsExclusive">Its owner may delete data. Uploads and readers take shared locks.</param>
+public sealed record RepositoryLock(string Hostname, bool IsExclusive);

@@ -1,0 +1,71 @@
+using Microsoft.Extensions.Logging;
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Backups;
+using SwarmOrleans.Restic;
+using SwarmOrleans.Silo.Loops;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Silo.OffsiteBackups;
+
+/// <summary>
+/// Removes the shared locks of DOWN nodes from under running backups (BAK-23). restic keeps another machine's lock for
+/// 30 minutes, and no snapshot can be completed beside it.
+/// </summary>
+internal sealed partial class AbandonedLockLoop(
+    ISwarmStore store, TargetRepositories repositories, TimeProvider time, ILogger<AbandonedLockLoop> logger)
+    : ILeaderLoop
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
+
+    private readonly ILogger _logger = logger;
+
+    public async Task RunAsync(long term, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await time.DelayAsync(Interval, cancellationToken);
+            var view = store.Current;
+            var target = view.Find<BackupTarget>(BackupTarget.RowId);
+            var isRehearsal = view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: true };
+            if (target is null || isRehearsal || AbandonedLocks.DownHosts(view).Count == 0)
+            {
+                continue;
+            }
+
+            foreach (var name in AbandonedLocks.BusyRepositories(view))
+            {
+                await ClearAsync(target, name, cancellationToken);
+            }
+        }
+    }
+
+    // restic removes either all locks or the stale ones. A backup that waits for its completion holds none.
+    private async Task ClearAsync(BackupTarget target, string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var repository = repositories.Open(target, name);
+            var locks = await repository.ListLocksAsync(cancellationToken);
+            var down = AbandonedLocks.DownHosts(store.Current);
+
+            // A machine that is only cut off or frozen may go on deleting data under an exclusive lock.
+            var areAllAbandoned = locks.All(held => !held.IsExclusive && down.Contains(held.Hostname));
+            if (locks.Count > 0 && areAllAbandoned)
+            {
+                await repository.RemoveAllLocksAsync(cancellationToken);
+                LogRemoved(string.Join(", ", locks.Select(held => held.Hostname).Distinct()), name);
+            }
+        }
+        catch (ResticException e)
+        {
+            // A lock can vanish while it is read. The backup reports a target that keeps failing.
+            LogFailed(name, e.Message);
+        }
+    }
+
+    [LoggerMessage(5611, LogLevel.Information, "removed the locks of DOWN node {Nodes} from repository {Repository}")]
+    private partial void LogRemoved(string nodes, string repository);
+
+    [LoggerMessage(5612, LogLevel.Debug, "cannot check the locks of repository {Repository}: {Reason}")]
+    private partial void LogFailed(string repository, string reason);
+}
