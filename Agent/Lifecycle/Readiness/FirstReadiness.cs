@@ -24,6 +24,7 @@ internal sealed class FirstReadiness(
     private volatile int _readyProcess;
     private int _process;
     private long _startedAt;
+    private long? _blindSince;
 
     public Func<PortScan, uint, string, CancellationToken, Task<int?>> Get { get; init; } = HttpProbe.GetAsync;
 
@@ -84,8 +85,11 @@ internal sealed class FirstReadiness(
         {
             _process = scan.ProcessId;
             _startedAt = time.GetTimestamp();
+            _blindSince = null;
         }
 
+        // The sockets of a container that has exited are gone before its engine says so.
+        _blindSince = scan.Obstacle is null ? null : _blindSince ?? time.GetTimestamp();
         var isWaiting = await _accept.IsWaitingAsync(scan, check.AcceptPort, cancellationToken);
         var reason = isWaiting
             ? $"port {check.AcceptPort} accepts no connection; a silo does so only once it has joined its cluster"
@@ -102,7 +106,7 @@ internal sealed class FirstReadiness(
             return SlowPoll;
         }
 
-        var age = time.GetElapsedTime(_startedAt);
+        var age = time.GetElapsedTime(_blindSince ?? _startedAt);
         var isOptional = check.IsOptional && !isWaiting;
         var timeout = check.AcceptPort != 0 && scan.Listeners.Count == 0 ? SilentServerTimeout : OptionalTimeout;
         if (scan.Obstacle is null ? isOptional && age >= timeout : age >= ReportDelay)

@@ -80,6 +80,28 @@ public sealed class FirstReadinessTests
     }
 
     [Theory]
+    [InlineData(4, false)]
+    [InlineData(5, true)]
+    public async Task TaskWhoseSocketsVanish_CountsAsReadyOnlyIfItStillRunsLater(int seconds, bool isReady)
+    {
+        var stop = TestContext.Current.CancellationToken;
+        var time = new FakeTimeProvider();
+        var check = new ReadinessCheck(ReadinessLabel.Parse("8081"));
+        var scanner = new Scanner(open: 0);
+        var readiness = new FirstReadiness(scanner, () => check, () => new(), () => { }, time);
+        await readiness.CheckAsync(stop);
+        time.Advance(TimeSpan.FromSeconds(10));
+
+        scanner.Obstacle = ListenerScanner.NoAccess;
+        await readiness.CheckAsync(stop);
+        time.Advance(TimeSpan.FromSeconds(seconds));
+        await readiness.CheckAsync(stop);
+
+        Assert.Equal(isReady, readiness.IsReady(new ContainerObservation("c", RunState.Running)));
+        Assert.Equal(isReady, readiness.Warning is not null);
+    }
+
+    [Theory]
     [InlineData("accepts=0")]
     [InlineData("accepts=1/health")]
     [InlineData("accepts=1 accepts=2")]
@@ -94,9 +116,12 @@ public sealed class FirstReadinessTests
 
     private sealed class Scanner(uint open, int processId = 7) : IPortScanner
     {
+        public string? Obstacle { get; set; }
+
         public Task<PortScan?> ScanAsync(IReadOnlyCollection<uint> ports, CancellationToken cancellationToken) =>
             Task.FromResult<PortScan?>(new PortScan(processId)
             {
+                Obstacle = Obstacle,
                 OpenPorts = [open],
                 Listeners = open == 0 ? [] : [$"127.0.0.1:{open}"],
             });
