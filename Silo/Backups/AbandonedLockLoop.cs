@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Restic;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Store;
@@ -25,9 +24,7 @@ internal sealed partial class AbandonedLockLoop(
         {
             await time.DelayAsync(Interval, cancellationToken);
             var view = store.Current;
-            var target = view.Find<BackupTarget>(BackupTarget.RowId);
-            var isRehearsal = view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: true };
-            if (target is null || isRehearsal || AbandonedLocks.DownHosts(view).Count == 0)
+            if (OffsiteBackupLoop.TargetIn(view) is not { } target || AbandonedLocks.DownHosts(view).Count == 0)
             {
                 continue;
             }
@@ -46,11 +43,7 @@ internal sealed partial class AbandonedLockLoop(
         {
             var repository = repositories.Open(target, name);
             var locks = await repository.ListLocksAsync(cancellationToken);
-            var down = AbandonedLocks.DownHosts(store.Current);
-
-            // A machine that is only cut off or frozen may go on deleting data under an exclusive lock.
-            var areAllAbandoned = locks.All(held => !held.IsExclusive && down.Contains(held.Hostname));
-            if (locks.Count > 0 && areAllAbandoned)
+            if (AbandonedLocks.AreAll(locks, store.Current))
             {
                 await repository.RemoveAllLocksAsync(cancellationToken);
                 LogRemoved(string.Join(", ", locks.Select(held => held.Hostname).Distinct()), name);

@@ -32,7 +32,8 @@ internal sealed partial class OffsiteBackupLoop(
         stop => store.FollowAsync(_ => _changed.Set(), Observe, stop, Kinds),
         stop => ScheduleAsync(term, stop));
 
-    private static BackupTarget? TargetIn(StoreView view) =>
+    /// <summary>The target, unless backups are off or this swarm only rehearses a recovery.</summary>
+    internal static BackupTarget? TargetIn(StoreView view) =>
         view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: true }
             ? null
             : view.Find<BackupTarget>(BackupTarget.RowId);

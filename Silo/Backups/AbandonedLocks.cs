@@ -1,10 +1,12 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Backups;
+using SwarmOrleans.Restic;
 using SwarmOrleans.Store;
 
-namespace SwarmOrleans.Control.Backups;
+namespace SwarmOrleans.Silo.OffsiteBackups;
 
 /// <summary>Decides where a dead machine's lock can hold up a backup (BAK-23). Pure.</summary>
-public static class AbandonedLocks
+internal static class AbandonedLocks
 {
     /// <summary>The host names that only DOWN nodes have.</summary>
     public static HashSet<string> DownHosts(StoreView view)
@@ -12,6 +14,15 @@ public static class AbandonedLocks
         var byState = view.All<Node>().ToLookup(
             node => node.Status?.State == NodeStatus.Types.State.Down, node => node.Description?.Hostname ?? "");
         return [.. byState[true].Except(byState[false]).Where(name => name.Length > 0)];
+    }
+
+    /// <summary>Whether a repository has locks, and none of them protects anything.</summary>
+    public static bool AreAll(IReadOnlyCollection<RepositoryLock> locks, StoreView view)
+    {
+        var down = DownHosts(view);
+
+        // A machine that is only cut off or frozen may go on deleting data under an exclusive lock.
+        return locks.Count > 0 && locks.All(held => !held.IsExclusive && down.Contains(held.Hostname));
     }
 
     /// <summary>The repositories of the backups that are running.</summary>
