@@ -1,6 +1,7 @@
+using Google.Protobuf.WellKnownTypes;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Restic;
+using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Store;
 
@@ -11,8 +12,11 @@ namespace SwarmOrleans.Silo.OffsiteBackups;
 /// 30 minutes, and no snapshot can be completed beside it.
 /// </summary>
 internal sealed partial class AbandonedLockLoop(
-    ISwarmStore store, TargetRepositories repositories, TimeProvider time, ILogger<AbandonedLockLoop> logger)
-    : ILeaderLoop
+    ISwarmStore store,
+    TargetRepositories repositories,
+    BackupWrites writes,
+    TimeProvider time,
+    ILogger<AbandonedLockLoop> logger) : ILeaderLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
@@ -45,11 +49,14 @@ internal sealed partial class AbandonedLockLoop(
             var locks = await repository.ListLocksAsync(cancellationToken);
             if (AbandonedLocks.AreAll(locks, store.Current))
             {
+                // The time is stored first, so that no leader prunes under an upload that has lost its lock.
+                var now = time.GetUtcNow().ToTimestamp();
+                await writes.UpdateAsync(target, name, record => record.Health.UnlockedAt = now, cancellationToken);
                 await repository.RemoveAllLocksAsync(cancellationToken);
                 LogRemoved(string.Join(", ", locks.Select(held => held.Hostname).Distinct()), name);
             }
         }
-        catch (ResticException e)
+        catch (Exception e) when (BackupOutcome.IsExpected(e))
         {
             // A lock can vanish while it is read. The backup reports a target that keeps failing.
             LogFailed(name, e.Message);

@@ -41,7 +41,7 @@ internal static class OffsiteBackupServices
             s.Time(),
             s.Logger<OffsiteBackupLoop>()));
         services.AddLeaderLoop((store, s) => new AbandonedLockLoop(
-            store, s.Get<TargetRepositories>(), s.Time(), s.Logger<AbandonedLockLoop>()));
+            store, s.Get<TargetRepositories>(), s.Get<BackupWrites>(), s.Time(), s.Logger<AbandonedLockLoop>()));
         services.AddLeaderLoop((store, s) => new BackupTrialLoop(store, s.Get<BackupVerifier>(), s.Time()));
         services.AddLeaderLoop((store, s) => new RestoreLoop(
             store, s.Get<RestoreJobs>(), s.Time(), s.Logger<RestoreLoop>()));

@@ -104,7 +104,9 @@ internal sealed class RepositoryChecker(
         var now = time.GetUtcNow();
         await writes.UpdateAsync(target, name, Record, cancellationToken);
         var isWhole = exists && damaged.Count == 0 && list.UnreadableIds.Count == 0;
-        if (isWhole && !BackupHealth.IsDownloading(store.Current))
+        var isInUse =
+            BackupHealth.IsDownloading(store.Current) || BackupHealth.MayHaveUnlockedUpload(store.Current, name, now);
+        if (isWhole && !isInUse)
         {
             await repository.PruneAsync(cancellationToken);
         }

@@ -78,7 +78,9 @@ public static class WalUploads
         var isRead = view.All<VolumeRestore>()
             .Where(RestoreFacts.IsActive)
             .Any(restore => (restore.Progress?.BackupOf ?? restore.Volume) == row.Volume);
-        if (isRead || BackupHealth.RecordsOf(view, row.Repository()).Exists(record => record.IsRunning))
+        var isWritten = BackupHealth.RecordsOf(view, row.Repository()).Exists(record => record.IsRunning)
+            || BackupHealth.MayHaveUnlockedUpload(view, row.Repository(), now);
+        if (isRead || isWritten)
         {
             return [];
         }

@@ -12,6 +12,9 @@ public static class BackupHealth
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromHours(1);
 
+    // restic honours a lock for this long. Its owner writes a new one every five minutes.
+    private static readonly TimeSpan LockLifetime = TimeSpan.FromMinutes(30);
+
     /// <summary>The records of the units that share a repository.</summary>
     public static List<BackupRecord> RecordsOf(StoreView view, string repository)
     {
@@ -78,6 +81,10 @@ public static class BackupHealth
         ArgumentNullException.ThrowIfNull(view);
         return view.All<VolumeRestore>().Any(restore => restore.Stage == VolumeRestore.Types.Stage.Downloading);
     }
+
+    /// <summary>A DOWN node may still upload without its lock, and pruning would delete that data (BAK-23).</summary>
+    public static bool MayHaveUnlockedUpload(StoreView view, string repository, DateTimeOffset now) =>
+        Of(view, repository).UnlockedAt is { } at && (now - at.ToDateTimeOffset()).Duration() < LockLifetime;
 
     /// <summary>Whether a verification, a repair, or a restore since the last backup has failed.</summary>
     public static bool IsSuspect(StoreView view, string repository)

@@ -6,12 +6,14 @@ namespace SwarmOrleans.Tests.Unit.Remedies;
 /// <summary>Node b is DOWN and node c is READY, while a backup runs on node a.</summary>
 public sealed class AbandonedLockTests : BackupWorldTest
 {
+    private readonly TaskCompletionSource _pause = new();
+
     private List<RepositoryLock> Locks => World.At("/target/volumes/files").Locks;
 
     [Fact]
     public async Task SharedLocksOfADownNode_AreRemoved()
     {
-        await StartEndlessBackupAsync();
+        await StartHeldBackupAsync();
         Locks.AddRange([new("b", IsExclusive: false), new("b", IsExclusive: false)]);
 
         await PassAsync(16);
@@ -25,7 +27,7 @@ public sealed class AbandonedLockTests : BackupWorldTest
     [InlineData("laptop", false)]
     public async Task AnyOtherLock_KeepsAllUntilItIsReleased(string hostname, bool isExclusive)
     {
-        await StartEndlessBackupAsync();
+        await StartHeldBackupAsync();
         Locks.AddRange([new("b", IsExclusive: false), new(hostname, isExclusive)]);
 
         await PassAsync(60);
@@ -39,7 +41,7 @@ public sealed class AbandonedLockTests : BackupWorldTest
     [Fact]
     public async Task LockOfANameThatAReadyNodeHasToo_Stays()
     {
-        await StartEndlessBackupAsync();
+        await StartHeldBackupAsync();
         Change<Node>("c", node => node.Description.Hostname = "b");
         Locks.Add(new("b", IsExclusive: false));
 
@@ -48,14 +50,33 @@ public sealed class AbandonedLockTests : BackupWorldTest
         Assert.Single(Locks);
     }
 
-    private async Task StartEndlessBackupAsync()
+    [Fact]
+    public async Task Check_PrunesNothing_UntilARemovedLockWouldHaveExpired()
+    {
+        await StartHeldBackupAsync();
+        Locks.Add(new("b", IsExclusive: false));
+        await PassAsync(16);
+        _pause.SetResult();
+        await PassAsync(10);
+        var repository = World.At("/target/volumes/files");
+
+        await PassAsync(28 * 60);
+        await CtlAsync("backup check files");
+        Assert.Equal((1u, 0), (RecordOf("files").Health.Checks, repository.Prunes));
+
+        await PassAsync(2 * 60);
+        await CtlAsync("backup check files");
+        Assert.Equal((2u, 1), (RecordOf("files").Health.Checks, repository.Prunes));
+    }
+
+    private async Task StartHeldBackupAsync()
     {
         await CreateAsync("files");
         await EnableAsync();
         AddNode("b");
         AddNode("c");
         SetState("b", NodeStatus.Types.State.Down);
-        World.BeforePause = stop => Task.Delay(Timeout.InfiniteTimeSpan, Swarm.Time, stop);
+        World.BeforePause = _pause.Task.WaitAsync;
         await RunAsync("files");
         Assert.True(RecordOf("files").IsRunning);
     }

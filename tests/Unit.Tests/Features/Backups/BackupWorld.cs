@@ -34,7 +34,7 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
         var replays = new WalRestores(store, Repositories, archive, Wal, time);
         var verifier = new BackupVerifier(store, writes, Repositories, this, replays, time);
         var trials = new BackupTrialLoop(store, verifier, time);
-        var locks = new AbandonedLockLoop(store, Repositories, time, NullLogger<AbandonedLockLoop>.Instance);
+        var locks = new AbandonedLockLoop(store, Repositories, writes, time, NullLogger<AbandonedLockLoop>.Instance);
         Service = new BackupControlService(store, writes, Repositories, verifier, null!, time);
         _work.Enqueue(() => _loop = LoopGroup.RunAsync(
             CancellationToken.None,
