@@ -49,7 +49,10 @@ internal static class ReturnedCopies
         var dropsLess = unrestored < now - (row.Progress is null ? now : ContentHistory.SwapOf(row).ToDateTimeOffset());
         var merge = Remedy.Manual($"copy the files that are missing from there, and then delete the copy on {node}")
             .If(!isBystander && !VolumeKinds.IsDatabase(view, row));
-        Remedy[] remedies = dropsLess ? [merge, drop, .. uses] : [merge, .. uses, drop];
+
+        // While the restored content's node is DOWN, this copy may be the last one.
+        var isRestoredAway = view.Find<Node>(row.TargetNodeId)?.Status?.State == NodeStatus.Types.State.Down;
+        Remedy[] remedies = dropsLess && !isRestoredAway ? [merge, drop, .. uses] : [merge, .. uses, drop];
         var severity = hasReturned && !isComplete ? Severity.Warning : Severity.Advice;
         var symptom = RestoreProblems.SymptomOf(row, ProblemKinds.Restore, severity, cause, remedies);
         return row.IsRecovery ? symptom : symptom with { Id = $"{ProblemKinds.Restore}/{copy.Id}" };

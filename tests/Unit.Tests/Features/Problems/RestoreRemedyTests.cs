@@ -70,6 +70,31 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
     }
 
     [Theory]
+    [InlineData(NodeStatus.Types.State.Ready, true)]
+    [InlineData(NodeStatus.Types.State.Down, false)]
+    public async Task Restore_WhoseNodeIsDown_OffersToDeleteTheOtherCopyLast(NodeStatus.Types.State state, bool isFirst)
+    {
+        await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true, NewerCopyIds = { "lost" } });
+        Change<VolumeRestore>("restore", row =>
+        {
+            row.SourceNodeId = "b";
+            row.Snapshot = new BackupSnapshot { Time = Now.AddDays(-8).ToTimestamp() };
+        });
+        var identity = new CopyIdentity { Id = "lost" };
+        Create(new VolumeCopy { Id = "b/data", NodeId = "b", Volume = "data", Mark = Mark.Stale, Identity = identity });
+        SetState("a", state);
+
+        var remedies = Assert.Single(RestoreProblems.Of(View, Now)).Remedies.ToList();
+
+        // Before it comes the remedy that copies the missing files.
+        Assert.StartsWith("delete it", remedies[isFirst ? 1 : ^1].Text, StringComparison.Ordinal);
+        Assert.Equal(3, remedies.Count);
+
+        SetState("a", NodeStatus.Types.State.Ready);
+        await RemedyAsync("delete it", choice: 1);
+    }
+
+    [Theory]
     [InlineData(1, "use that copy", "b")]
     [InlineData(2, "delete it on b", "a")]
     public async Task Restore_WhoseLostNodeReturnsWithABindMount_ListsIt(int choice, string text, string node)
