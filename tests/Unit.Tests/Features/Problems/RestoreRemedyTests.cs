@@ -72,7 +72,7 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
     [Theory]
     [InlineData(NodeStatus.Types.State.Ready, true)]
     [InlineData(NodeStatus.Types.State.Down, false)]
-    public async Task Restore_WhoseNodeIsDown_OffersToDeleteTheOtherCopyLast(NodeStatus.Types.State state, bool isFirst)
+    public async Task Restore_WhoseNodeIsDown_DeletesTheOtherCopyLast(NodeStatus.Types.State state, bool isFirst)
     {
         await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true, NewerCopyIds = { "lost" } });
         Change<VolumeRestore>("restore", row =>
