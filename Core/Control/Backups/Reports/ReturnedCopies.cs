@@ -49,14 +49,17 @@ internal static class ReturnedCopies
         var dropsLess = unrestored < now - (row.Progress is null ? now : ContentHistory.SwapOf(row).ToDateTimeOffset());
         var merge = Remedy.Manual($"copy the files that are missing from there, and then delete the copy on {node}")
             .If(!isBystander && !VolumeKinds.IsDatabase(view, row));
-
-        // While the restored content's node is DOWN, this copy may be the last one.
-        var isRestoredAway = view.Find<Node>(row.TargetNodeId)?.Status?.State == NodeStatus.Types.State.Down;
-        Remedy[] remedies = dropsLess && !isRestoredAway ? [merge, drop, .. uses] : [merge, .. uses, drop];
+        Remedy[] remedies = dropsLess && !IsCurrentCopyAway(view, row) ? [merge, drop, .. uses] : [merge, .. uses, drop];
         var severity = hasReturned && !isComplete ? Severity.Warning : Severity.Advice;
         var symptom = RestoreProblems.SymptomOf(row, ProblemKinds.Restore, severity, cause, remedies);
         return row.IsRecovery ? symptom : symptom with { Id = $"{ProblemKinds.Restore}/{copy.Id}" };
     }
+
+    // The other copy may then be the last one. Later restores and moves take the claims off the row's target.
+    private static bool IsCurrentCopyAway(StoreView view, VolumeRestore row) => view.LocalVolumes.ClaimsOf(row.Volume)
+        .Select(claim => claim.NodeId)
+        .DefaultIfEmpty(row.TargetNodeId)
+        .Any(id => view.Find<Node>(id)?.Status?.State == NodeStatus.Types.State.Down);
 
     // For how long the copy may have taken writes that the restored content lacks; null if that is not known.
     private static TimeSpan? UnrestoredTimeOf(StoreView view, VolumeRestore row)

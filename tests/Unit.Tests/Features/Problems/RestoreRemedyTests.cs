@@ -70,14 +70,17 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
     }
 
     [Theory]
-    [InlineData(NodeStatus.Types.State.Ready, true)]
-    [InlineData(NodeStatus.Types.State.Down, false)]
-    public async Task Restore_WhoseNodeIsDown_DeletesTheOtherCopyLast(NodeStatus.Types.State state, bool isFirst)
+    [InlineData("a", NodeStatus.Types.State.Ready, true)]
+    [InlineData("a", NodeStatus.Types.State.Down, false)]
+    [InlineData("c", NodeStatus.Types.State.Down, false)]
+    public async Task Restore_WhileTheCurrentCopyIsAway_DeletesTheOtherLast(
+        string restoredOn, NodeStatus.Types.State state, bool isFirst)
     {
         await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true, NewerCopyIds = { "lost" } });
         Change<VolumeRestore>("restore", row =>
         {
             row.SourceNodeId = "b";
+            row.TargetNodeId = restoredOn;
             row.Snapshot = new BackupSnapshot { Time = Now.AddDays(-8).ToTimestamp() };
         });
         var identity = new CopyIdentity { Id = "lost" };
