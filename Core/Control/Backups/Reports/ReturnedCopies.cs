@@ -49,7 +49,8 @@ internal static class ReturnedCopies
         var dropsLess = unrestored < now - (row.Progress is null ? now : ContentHistory.SwapOf(row).ToDateTimeOffset());
         var merge = Remedy.Manual($"copy the files that are missing from there, and then delete the copy on {node}")
             .If(!isBystander && !VolumeKinds.IsDatabase(view, row));
-        Remedy[] remedies = dropsLess && !IsCurrentCopyAway(view, row) ? [merge, drop, .. uses] : [merge, .. uses, drop];
+        var dropsFirst = dropsLess && !IsCurrentCopyAway(view, row);
+        Remedy[] remedies = dropsFirst ? [merge, drop, .. uses] : [merge, .. uses, drop];
         var severity = hasReturned && !isComplete ? Severity.Warning : Severity.Advice;
         var symptom = RestoreProblems.SymptomOf(row, ProblemKinds.Restore, severity, cause, remedies);
         return row.IsRecovery ? symptom : symptom with { Id = $"{ProblemKinds.Restore}/{copy.Id}" };

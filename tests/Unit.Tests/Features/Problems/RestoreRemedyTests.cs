@@ -83,8 +83,8 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
             row.TargetNodeId = restoredOn;
             row.Snapshot = new BackupSnapshot { Time = Now.AddDays(-8).ToTimestamp() };
         });
-        var identity = new CopyIdentity { Id = "lost" };
-        Create(new VolumeCopy { Id = "b/data", NodeId = "b", Volume = "data", Mark = Mark.Stale, Identity = identity });
+        var copy = new VolumeCopy { Id = "b/data", NodeId = "b", Volume = "data", Mark = Mark.Stale };
+        Create(new VolumeCopy(copy) { Identity = new CopyIdentity { Id = "lost" } });
         SetState("a", state);
 
         var remedies = Assert.Single(RestoreProblems.Of(View, Now)).Remedies.ToList();
