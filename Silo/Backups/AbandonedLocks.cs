@@ -16,7 +16,7 @@ internal static class AbandonedLocks
         return [.. byState[true].Except(byState[false]).Where(name => name.Length > 0)];
     }
 
-    /// <summary>Whether a repository has locks, and none of them protects anything.</summary>
+    /// <summary>Whether a repository has locks, and all are shared ones of DOWN nodes.</summary>
     public static bool AreAll(IReadOnlyCollection<RepositoryLock> locks, StoreView view)
     {
         var down = DownHosts(view);

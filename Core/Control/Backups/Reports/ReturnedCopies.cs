@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Problems;
+using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
@@ -60,7 +61,7 @@ internal static class ReturnedCopies
     private static bool IsCurrentCopyAway(StoreView view, VolumeRestore row) => view.LocalVolumes.ClaimsOf(row.Volume)
         .Select(claim => claim.NodeId)
         .DefaultIfEmpty(row.TargetNodeId)
-        .Any(id => view.Find<Node>(id)?.Status?.State == NodeStatus.Types.State.Down);
+        .Any(id => TaskFacts.IsDown(view.Find<Node>(id)));
 
     // For how long the copy may have taken writes that the restored content lacks; null if that is not known.
     private static TimeSpan? UnrestoredTimeOf(StoreView view, VolumeRestore row)
