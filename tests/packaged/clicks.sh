@@ -68,6 +68,7 @@ stop_clicks() {
   click ada web 0 >> "$lab/clicks"
   echo "  $(grep -vc status "$lab/clicks") clicks were acknowledged, and $(failures) failed"
   grep -m 3 status "$lab/clicks" || true
+  swarm service logs clicks-prod_web --since 30m --timestamps 2>&1 | grep 'Exception:' | tail -n 5 || true
   is "none is lost" "$(awk '/^[0-9]/ { if ($1 <= count) print; count = $1 }' "$lab/clicks")" ''
   is "the login and its token were never refused" "$(grep 'status [34]' "$lab/clicks")" ''
 }
