@@ -135,6 +135,26 @@ public sealed class ContinuousBackupTests : BackupWorldTest
         Assert.True(range.Start > failedAt);
     }
 
+    [Fact]
+    public async Task Expiry_WaitsUntilARemovedLockWouldHaveExpired()
+    {
+        const string Bases = "wal/volumes/db/db.1";
+        await StartAsync(" --continuous");
+        await PassAsync(70);
+        var old = View.Find<BackupRecord>(Bases)!.LastGood.Snapshot.Clone();
+        old.Id = "old";
+        old.Time = Now.AddDays(-30).ToTimestamp();
+        old.Wal = new WalSpan { ChainId = "ended", Until = old.Time };
+        var catalog = new WalCatalog([old]);
+        var stream = View.All<WalStream>().Single();
+        Assert.Single(WalUploads.Expired(View, stream, catalog, Now));
+
+        Change<BackupRecord>(Bases, record => record.Health = new() { UnlockedAt = Now.ToTimestamp() });
+
+        Assert.Empty(WalUploads.Expired(View, stream, catalog, Now.AddMinutes(29)));
+        Assert.Single(WalUploads.Expired(View, stream, catalog, Now.AddMinutes(31)));
+    }
+
     private async Task<string> PageAsync()
     {
         await using var services = new ServiceCollection().BuildServiceProvider();
