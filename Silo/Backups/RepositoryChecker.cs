@@ -106,6 +106,7 @@ internal sealed class RepositoryChecker(
         var isWhole = exists && damaged.Count == 0 && list.UnreadableIds.Count == 0;
         var isInUse =
             BackupHealth.IsDownloading(store.Current) || BackupHealth.MayHaveUnlockedUpload(store.Current, name, now);
+        await writes.UpdateAsync(target, name, record => record.Health.WasInUse = isInUse, cancellationToken);
         if (isWhole && !isInUse)
         {
             await repository.PruneAsync(cancellationToken);

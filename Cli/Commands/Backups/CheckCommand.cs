@@ -9,6 +9,9 @@ namespace SwarmOrleans.Cli.Commands.Backups;
 /// <summary><c>swarmctl backup check</c>.</summary>
 internal static class CheckCommand
 {
+    private const string NoSpaceFreed =
+        "no space was freed, because a restore or a DOWN node may be using the repository; a later check frees it";
+
     public static Command Create(GlobalOptions globals)
     {
         var names = OffsiteBackupCommands.NamesArgument();
@@ -34,6 +37,11 @@ internal static class CheckCommand
             var wait = new BackupWait(globals, result) { AwaitsChecks = true };
             var backups = await wait.WaitAsync([.. run.Ids], cancellationToken);
             Write(globals, result, backups);
+            foreach (var backup in backups.Where(backup => backup.Status?.Health is { WasInUse: true }))
+            {
+                await globals.Error.WriteLineAsync($"Warning: {BackupListing.TitleOf(backup)}: {NoSpaceFreed}");
+            }
+
             var failures = run.Ids.Count - backups.Count(backup => !FaultsOf(backup).Any());
             if (failures > 0)
             {

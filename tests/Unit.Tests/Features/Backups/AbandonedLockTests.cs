@@ -61,11 +61,11 @@ public sealed class AbandonedLockTests : BackupWorldTest
         var repository = World.At("/target/volumes/files");
 
         await PassAsync(28 * 60);
-        await CtlAsync("backup check files");
+        Assert.Contains("files on a: no space was freed", await CtlAsync("backup check files"));
         Assert.Equal((1u, 0), (RecordOf("files").Health.Checks, repository.Prunes));
 
         await PassAsync(2 * 60);
-        await CtlAsync("backup check files");
+        Assert.DoesNotContain("Warning", await CtlAsync("backup check files"));
         Assert.Equal((2u, 1), (RecordOf("files").Health.Checks, repository.Prunes));
     }
 
