@@ -10,10 +10,15 @@ public sealed class User
 
     [Id(1)]
     public int Clicks { get; set; }
+
+    [Id(2)]
+    public Guid[] RecentClickIds { get; set; } = [];
 }
 
 public sealed class UserGrain([PersistentState("user")] IPersistentState<User> user) : Grain, IUserGrain
 {
+    private const int RememberedClicks = 100;
+
     private static readonly PasswordHasher<User> Hasher = new();
 
     public async Task<bool> LogInAsync(string password)
@@ -30,9 +35,15 @@ public sealed class UserGrain([PersistentState("user")] IPersistentState<User> u
 
     public Task<int> CountAsync() => Task.FromResult(user.State.Clicks);
 
-    public async Task<int> ClickAsync()
+    public async Task<int> ClickAsync(Guid id)
     {
+        if (user.State.RecentClickIds.Contains(id))
+        {
+            return user.State.Clicks;
+        }
+
         user.State.Clicks++;
+        user.State.RecentClickIds = [.. user.State.RecentClickIds.TakeLast(RememberedClicks - 1), id];
         await SaveAsync();
         return user.State.Clicks;
     }

@@ -4,10 +4,12 @@ using Clicks;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Mvc;
+using Orleans.Configuration;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.AddServiceDefaults();
 builder.UseOrleansClient();
+builder.Services.Configure<ClientMessagingOptions>(options => options.ResponseTimeout = TimeSpan.FromSeconds(10));
 builder.Services.AddAuthentication().AddCookie(options => options.LoginPath = "/");
 builder.Services.AddAuthorization();
 builder.Services.AddAntiforgery();
@@ -22,13 +24,13 @@ app.MapGet("/", async (HttpContext context, IGrainFactory grains) =>
         return Page(context, "/login", $"{Fields} <button>Log in</button>");
     }
 
-    return Counter(context, name, await grains.GetGrain<IUserGrain>(name).CountAsync());
+    return Counter(context, name, await RetryAsync(grains.GetGrain<IUserGrain>(name).CountAsync));
 });
 
 app.MapPost("/login", async (HttpContext context, IGrainFactory grains, [FromForm] Login login) =>
 {
     var hasName = !string.IsNullOrWhiteSpace(login.Name);
-    if (!hasName || !await grains.GetGrain<IUserGrain>(login.Name).LogInAsync(login.Password))
+    if (!hasName || !await RetryAsync(() => grains.GetGrain<IUserGrain>(login.Name).LogInAsync(login.Password)))
     {
         return Results.Text("Wrong name or password.", statusCode: StatusCodes.Status401Unauthorized);
     }
@@ -41,10 +43,27 @@ app.MapPost("/login", async (HttpContext context, IGrainFactory grains, [FromFor
 app.MapPost("/click", async (HttpContext context, IGrainFactory grains, IFormCollection _) =>
 {
     var name = context.User.Identity!.Name!;
-    return Counter(context, name, await grains.GetGrain<IUserGrain>(name).ClickAsync());
+    var id = Guid.NewGuid();
+    return Counter(context, name, await RetryAsync(() => grains.GetGrain<IUserGrain>(name).ClickAsync(id)));
 }).RequireAuthorization();
 
 await app.RunAsync();
+
+// Orleans delivers a call at most once, and can reject or lose one while a silo stops.
+static async Task<T> RetryAsync<T>(Func<Task<T>> call)
+{
+    for (var attempt = 1; ; attempt++)
+    {
+        try
+        {
+            return await call();
+        }
+        catch (Exception error) when (error is OrleansException or TimeoutException && attempt < 3)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(200 * attempt));
+        }
+    }
+}
 
 static IResult Counter(HttpContext context, string name, int clicks) =>
     Page(context, "/click", $"<p>{WebUtility.HtmlEncode(name)} has {clicks} clicks.</p><button>Click</button>");
