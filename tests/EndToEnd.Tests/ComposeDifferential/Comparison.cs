@@ -11,12 +11,17 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
     private const int SettleSeconds = 45;
     private const int RecoverySeconds = 300;
 
+    // A replica's crash is forgotten once it has run for a minute.
+    private static readonly TimeSpan CrashMemory = TimeSpan.FromSeconds(62);
+
     private readonly Site _compose = new(lab.Client, "docker-compose", scenario.Project);
     private readonly Site _swarm = new(lab.Hosts[0], "swarmctl compose", scenario.Project);
     private readonly HashSet<string> _exited = [];
     private readonly HashSet<string> _scaledAway = [];
     private readonly List<string> _log = [];
+    private readonly Dictionary<string, Stopwatch> _sinceCrash = [];
     private List<Container> _running = [];
+    private Project _project = scenario.Project;
 
     /// <summary>The intended differences that have occurred.</summary>
     public HashSet<IntendedDifference> Seen { get; } = [];
@@ -103,14 +108,36 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
     private Task TakeAsync(Step step) => step switch
     {
         Step.Command command => RunCommandAsync(command),
-        Step.Edit edit => OnBothAsync(site => site.WriteAsync(edit.Project)),
+        Step.Edit edit => EditAsync(edit.Project),
         Step.Crash crash => OnBothAsync(site => CrashAsync(site, crash.Key)),
         Step.ToolStop stop => OnBothAsync(site => StopAsync(site, stop.Key)),
         _ => RestartEnginesAsync(),
     };
 
+    private Task EditAsync(Project project)
+    {
+        _project = project;
+        return OnBothAsync(site => site.WriteAsync(project));
+    }
+
+    private async Task WaitIfScalingDownAfterCrashAsync(Step.Command command)
+    {
+        foreach (var server in _project.Servers)
+        {
+            var replicas = _running.Count(container => container.Key == server.Key);
+            var isScaledDown = command.ReplicasOf(server) < replicas;
+            if (isScaledDown && _sinceCrash.Remove(server.Key, out var watch))
+            {
+                Seen.Add(IntendedDifference.RemovesCrashed);
+                var left = CrashMemory - watch.Elapsed;
+                await Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero, TestContext.Current.CancellationToken);
+            }
+        }
+    }
+
     private async Task RunCommandAsync(Step.Command command)
     {
+        await WaitIfScalingDownAfterCrashAsync(command);
         var before = await _compose.ContainersAsync();
         var results = await Task.WhenAll(
             _compose.ComposeAsync(command.Line), _swarm.ComposeAsync(command.Line, RecoverySeconds));
@@ -191,8 +218,9 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
             SettleSeconds);
 
         var replicas = reference.ConvertAll(container => container.Replica);
-        if (step is Step.Crash)
+        if (step is Step.Crash crash)
         {
+            _sinceCrash[crash.Key] = Stopwatch.StartNew();
             _exited.UnionWith(_running.Select(container => container.Replica));
         }
 

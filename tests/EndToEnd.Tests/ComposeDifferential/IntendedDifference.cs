@@ -15,6 +15,11 @@ internal sealed record IntendedDifference(string Text, Func<Mismatch, bool> Expl
         "After two crashes, `up` can wait three minutes.",
         _ => false);
 
+    /// <summary>It leaves no mismatch, because the test waits until the crash is forgotten.</summary>
+    public static IntendedDifference RemovesCrashed { get; } = new(
+        "Scaling down prefers a replica that has just crashed.",
+        _ => false);
+
     public static IReadOnlyList<IntendedDifference> All { get; } =
     [
         new("A container that has exited for good is replaced, not started again.", IsReplacedAfterExit),
@@ -24,6 +29,7 @@ internal sealed record IntendedDifference(string Text, Func<Mismatch, bool> Expl
         new("A service's name resolves to a virtual IP address.", IsVirtualAddress),
         new("A replica that returns after scaling gets its anonymous volumes back.", AreVolumesReturned),
         AwaitsRecovery,
+        RemovesCrashed,
     ];
 
     private static bool IsReplacedAfterExit(Mismatch mismatch) => mismatch switch

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace SwarmOrleans.Tests.EndToEnd.ComposeDifferential;
 
 /// <summary>Something that happens to a project on both hosts.</summary>
@@ -13,6 +15,19 @@ internal abstract record Step
         public bool IsQuery => Line.StartsWith("port ", StringComparison.Ordinal);
 
         public bool IsRemoval => Line.Split(' ')[0] is "down" or "rm";
+
+        /// <summary>The number that the command may scale a service to; null if it scales none.</summary>
+        public int? ReplicasOf(Server server)
+        {
+            var words = Line.Split(' ');
+            var prefix = $"{server.Key}=";
+            if (Array.Find(words, word => word.StartsWith(prefix, StringComparison.Ordinal)) is { } scale)
+            {
+                return int.Parse(scale[prefix.Length..], CultureInfo.InvariantCulture);
+            }
+
+            return words[0] is "up" or "scale" ? server.Replicas : null;
+        }
 
         public override string ToString() => $"compose {Line}";
     }
