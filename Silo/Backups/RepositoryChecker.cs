@@ -59,6 +59,7 @@ internal sealed class RepositoryChecker(
             record.Health.CheckedAt = now.ToTimestamp();
             record.Health.CheckError = error;
             record.Health.Checks += error.Length == 0 ? 1u : 0u;
+            record.Health.WasInUse &= error.Length == 0;
             if (Equals(record.CheckRequest, request))
             {
                 record.CheckRequest = null;
@@ -104,8 +105,7 @@ internal sealed class RepositoryChecker(
         var now = time.GetUtcNow();
         await writes.UpdateAsync(target, name, Record, cancellationToken);
         var isWhole = exists && damaged.Count == 0 && list.UnreadableIds.Count == 0;
-        var isInUse =
-            BackupHealth.IsDownloading(store.Current) || BackupHealth.MayHaveUnlockedUpload(store.Current, name, now);
+        var isInUse = BackupHealth.MayBeUsedWithoutLock(store.Current, name, now);
         await writes.UpdateAsync(target, name, record => record.Health.WasInUse = isInUse, cancellationToken);
         if (isWhole && !isInUse)
         {

@@ -86,6 +86,10 @@ public static class BackupHealth
     public static bool MayHaveUnlockedUpload(StoreView view, string repository, DateTimeOffset now) =>
         Of(view, repository).UnlockedAt is { } at && (now - at.ToDateTimeOffset()).Duration() < LockLifetime;
 
+    /// <summary>Whether pruning could delete data that a restore or a DOWN node still uses.</summary>
+    public static bool MayBeUsedWithoutLock(StoreView view, string repository, DateTimeOffset now) =>
+        IsDownloading(view) || MayHaveUnlockedUpload(view, repository, now);
+
     /// <summary>Whether a verification, a repair, or a restore since the last backup has failed.</summary>
     public static bool IsSuspect(StoreView view, string repository)
     {

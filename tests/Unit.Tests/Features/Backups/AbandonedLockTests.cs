@@ -64,6 +64,12 @@ public sealed class AbandonedLockTests : BackupWorldTest
         Assert.Contains("files on a: no space was freed", await CtlAsync("backup check files"));
         Assert.Equal((1u, 0), (RecordOf("files").Health.Checks, repository.Prunes));
 
+        repository.IsLocked = true;
+        var failure = await Assert.ThrowsAsync<Xunit.Sdk.TrueException>(() => CtlAsync("backup check files"));
+        Assert.Contains("check failed", failure.Message);
+        Assert.DoesNotContain("no space was freed", failure.Message);
+        repository.IsLocked = false;
+
         await PassAsync(2 * 60);
         Assert.DoesNotContain("Warning", await CtlAsync("backup check files"));
         Assert.Equal((2u, 1), (RecordOf("files").Health.Checks, repository.Prunes));
