@@ -122,7 +122,7 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
 
     private async Task WaitIfScalingDownAfterCrashAsync(Step.Command command)
     {
-        foreach (var server in _project.Servers)
+        foreach (var server in _project.Servers.Where(server => !server.HasNamedVolume && !server.HasAnonymousVolume))
         {
             var replicas = _running.Count(container => container.Key == server.Key);
             var isScaledDown = command.ReplicasOf(server) < replicas;
