@@ -47,10 +47,14 @@ click() { # USER SITE HOST
 }
 
 start_clicks() {
+  local began
   touch "$lab/clicking"
+  : > "$lab/seconds"
   click ada web 0 > "$lab/clicks"
   while [ -e "$lab/clicking" ] && kill -0 $$; do
+    began=$SECONDS
     click ada web $((RANDOM % 3)) || true
+    echo $((SECONDS - began)) >> "$lab/seconds"
     sleep 0.1
   done >> "$lab/clicks" &
   clicker=$!
@@ -59,6 +63,13 @@ start_clicks() {
 has_no_problem() { swarm status && [ "$(tasks silo | wc -l)" = 3 ]; }
 answers_everywhere() { [ "$(tail -n 30 "$lab/clicks" | grep -c '^[0-9]')" = 30 ]; }
 failures() { grep -c status "$lab/clicks" || true; }
+slowest_click() { sort -n "$lab/seconds" | tail -n 1; }
+
+# The site retries a lost call after ten seconds.
+assert_no_click_failed() {
+  is "no click has failed" "$(failures)" 0
+  is "none has lost two calls" "$(awk '$1 >= 20' "$lab/seconds")" ''
+}
 
 stop_clicks() {
   until_true 600 "the swarm has no problem" has_no_problem
@@ -67,6 +78,7 @@ stop_clicks() {
   wait "$clicker"
   click ada web 0 >> "$lab/clicks"
   echo "  $(grep -vc status "$lab/clicks") clicks were acknowledged, and $(failures) failed"
+  echo "  the slowest took $(slowest_click) s"
   grep -m 3 status "$lab/clicks" || true
   swarm service logs clicks-prod_web --since 30m --timestamps 2>&1 | grep 'Exception:' | tail -n 5 || true
   is "none is lost" "$(awk '/^[0-9]/ { if ($1 <= count) print; count = $1 }' "$lab/clicks")" ''

@@ -98,7 +98,7 @@ release() {
   is "its rollback too" "$(status_of ctl compose -p clicks-prod rollback)" '*status 0'
   is "the silos had time to stop" "$(swarm service logs clicks-prod_silo --since 1h 2>&1 | grep -c ' stopped$')" '[1-9]*'
   stop_clicks
-  is "no click has failed" "$(failures)" 0
+  assert_no_click_failed
 }
 
 # The key is active after five minutes, so other parts run in between.
@@ -139,7 +139,7 @@ unreachable_storage() {
   new_machine team
   deploys "the good version deploys again"
   stop_clicks
-  is "no click has failed" "$(failures)" 0
+  assert_no_click_failed
 }
 
 failing_startup_task() {
@@ -161,7 +161,7 @@ drain() {
   until_true 180 "three silos run elsewhere" silos_run_without "$node"
   swarm node activate "$node"
   stop_clicks
-  is "no click has failed" "$(failures)" 0
+  assert_no_click_failed
 }
 silos_run_without() { [ "$(tasks silo | wc -l) $(nodes_of silo | grep -cx "$1")" = '3 0' ]; }
 
