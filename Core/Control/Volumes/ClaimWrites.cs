@@ -92,6 +92,7 @@ public static class ClaimWrites
         var copy = stored?.Clone() ?? CopySources.Blank(nodeId, volume);
         copy.Mark = isBind && mark != Mark.Stale ? Mark.Bound : mark;
         copy.Reason = reason;
+        copy.StaleSince = mark == Mark.Stale ? stored?.StaleTime() : null;
         if (mark == Mark.Chosen)
         {
             copy.Identity = installed ?? copy.Identity;

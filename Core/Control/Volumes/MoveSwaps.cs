@@ -137,6 +137,7 @@ public static class MoveSwaps
         }
         else
         {
+            restored.StaleSince = former.StaleTime();
             transaction.Update(new VolumeCopy(restored) { Mark = former.Mark, Reason = former.Reason });
         }
     }

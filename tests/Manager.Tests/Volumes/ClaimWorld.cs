@@ -77,6 +77,8 @@ internal sealed class ClaimWorld : IVolumeAgents
         },
     };
 
+    public void Pass(TimeSpan time) => _time.Advance(time);
+
     public Service Service(string name) => View.FindByName<Service>(name)!;
 
     public List<SwarmTask> Tasks(string name) => [.. View.Tasks.OfService(Service(name).Id).Where(t => t.IsWanted()).OrderBy(t => t.Slot).ThenBy(t => t.NodeId)];

@@ -133,9 +133,8 @@ internal static class RestoreCopies
     // A copy that was superseded after the backup has what the backup lacks. An undo takes no backup.
     internal static bool MayBeNewer(VolumeRestore row, VolumeCopy copy)
     {
-        var wasCurrentLater = copy.Mark == Mark.Stale
-            && row.Progress.UndoesId.Length == 0
-            && copy.Meta.UpdatedAt?.Seconds >= (row.Progress.RestoredTime?.Seconds ?? 0);
+        var wasCurrentLater = row.Progress.UndoesId.Length == 0
+            && copy.StaleTime()?.Seconds >= (row.Progress.RestoredTime?.Seconds ?? 0);
 
         // It has other data, and an operator has chosen the lost node's copy instead.
         var lineage = CopyIdentities.LineageOf(row.FormerCopyOn(row.SourceNodeId)?.Identity);
@@ -179,6 +178,7 @@ internal static class RestoreCopies
     {
         if (draft.View.Find<VolumeCopy>(copy.Id) is { } stored)
         {
+            copy.StaleSince = copy.StaleTime();
             copy.Meta = stored.Meta;
             draft.Writes.Update(copy);
         }

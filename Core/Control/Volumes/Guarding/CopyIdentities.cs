@@ -1,3 +1,4 @@
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Store;
@@ -115,6 +116,10 @@ public static class CopyIdentities
     /// <summary>The version of the last event that made the copy the current one.</summary>
     internal static ulong CurrentAt(this CopyIdentity identity) =>
         Math.Max(identity.InstalledVersion, identity.WriterVersion);
+
+    /// <summary>When a copy stopped being the current one; null unless it is stale.</summary>
+    internal static Timestamp? StaleTime(this VolumeCopy copy) =>
+        copy.Mark == VolumeCopy.Types.Mark.Stale ? copy.StaleSince ?? copy.Meta?.UpdatedAt : null;
 
     /// <summary>A row after its node has looked at the volume. A claimed copy keeps what is expected of it.</summary>
     internal static VolumeCopy After(VolumeCopy stored, ObservedCopy observed, bool isClaimed)

@@ -51,6 +51,7 @@ internal static class InventoryWrites
             }
             else if (!copy.Equals(stored))
             {
+                copy.StaleSince = copy.StaleTime();
                 transaction.Update(copy);
             }
         }
