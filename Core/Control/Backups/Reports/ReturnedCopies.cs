@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Problems;
+using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
@@ -45,23 +46,31 @@ internal static class ReturnedCopies
         var volume = CommandWords.Quote(row.Volume);
         var purpose = LocalMounts.IsBind(row.Volume) ? $"delete it on {node}, or only forget it" : "delete it";
         var verb = LocalMounts.IsBind(row.Volume) ? "release" : "rm";
-        var drop = Remedy.Run(purpose, $"volume {verb} {volume} --node {node}").Losing(dropped);
-        var uses = UsesOf(view, row, copy).Select(use => use.Losing("what was written since the restore"));
+        var hasCurrent = IsCurrentCopyUsable(view, row);
+        var drop = Remedy.Run(purpose, $"volume {verb} {volume} --node {node}")
+            .Losing(hasCurrent ? dropped : "what may be the last copy of the data");
+
+        // Another node's copy may have left the restored content's history before the backup.
+        var unused = "what was written since the restore" + (isBystander ? ", and all else that this copy lacks" : "");
+        var uses = UsesOf(view, row, copy).Select(use => use.Losing(unused));
         var dropsLess = unrestored < now - (row.Progress is null ? now : ContentHistory.SwapOf(row).ToDateTimeOffset());
         var merge = Remedy.Manual($"copy the files that are missing from there, and then delete the copy on {node}")
-            .If(!isBystander && !VolumeKinds.IsDatabase(view, row));
-        var dropsFirst = dropsLess && !IsCurrentCopyAway(view, row);
-        Remedy[] remedies = dropsFirst ? [merge, drop, .. uses] : [merge, .. uses, drop];
+            .If(hasCurrent && !isBystander && !VolumeKinds.IsDatabase(view, row));
+        Remedy[] remedies = dropsLess && hasCurrent ? [merge, drop, .. uses] : [merge, .. uses, drop];
         var severity = hasReturned && !isComplete ? Severity.Warning : Severity.Advice;
         var symptom = RestoreProblems.SymptomOf(row, ProblemKinds.Restore, severity, cause, remedies);
         return row.IsRecovery ? symptom : symptom with { Id = $"{ProblemKinds.Restore}/{copy.Id}" };
     }
 
-    // The other copy may then be the last one. Later restores and moves take the claims off the row's target.
-    private static bool IsCurrentCopyAway(StoreView view, VolumeRestore row) => view.LocalVolumes.ClaimsOf(row.Volume)
-        .Select(claim => claim.NodeId)
-        .DefaultIfEmpty(row.TargetNodeId)
-        .Any(id => TaskFacts.IsDown(view.Find<Node>(id)));
+    // Later restores and moves take the claims off the row's target.
+    private static bool IsCurrentCopyUsable(StoreView view, VolumeRestore row)
+    {
+        var claims = view.LocalVolumes.ClaimsOf(row.Volume).ToList();
+        var nodes = claims.Select(claim => claim.NodeId).DefaultIfEmpty(row.TargetNodeId).Select(view.Find<Node>);
+        var judge = new CopyJudge(view);
+        return nodes.All(node => !TaskFacts.IsDown(node) && NodeConditions.OfEngine(node) is null)
+            && claims.TrueForAll(claim => claim.Warning.Length == 0 && judge.FaultOf(claim) is null);
+    }
 
     // For how long the copy may have taken writes that the restored content lacks; null if that is not known.
     private static TimeSpan? UnrestoredTimeOf(StoreView view, VolumeRestore row)

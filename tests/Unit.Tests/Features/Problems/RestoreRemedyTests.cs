@@ -4,6 +4,7 @@ using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Silo.OffsiteBackups;
+using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
 using Mark = SwarmOrleans.Contracts.VolumeCopy.Types.Mark;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
@@ -69,32 +70,58 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
         Assert.Equal(node, WithVolumes!.NodesOf("db"));
     }
 
-    [Theory]
-    [InlineData("a", NodeStatus.Types.State.Ready, true)]
-    [InlineData("a", NodeStatus.Types.State.Down, false)]
-    [InlineData("c", NodeStatus.Types.State.Down, false)]
-    public async Task Restore_WhileTheCurrentCopyIsAway_DeletesTheOtherLast(
-        string restoredOn, NodeStatus.Types.State state, bool isFirst)
+    [Fact]
+    public async Task Restore_WhoseCopyIsInUse_DeletesAnOtherWithLessFirst()
     {
-        await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true, NewerCopyIds = { "lost" } });
-        Change<VolumeRestore>("restore", row =>
-        {
-            row.SourceNodeId = "b";
-            row.TargetNodeId = restoredOn;
-            row.Snapshot = new BackupSnapshot { Time = Now.AddDays(-8).ToTimestamp() };
-        });
-        var copy = new VolumeCopy { Id = "b/data", NodeId = "b", Volume = "data", Mark = Mark.Stale };
-        Create(new VolumeCopy(copy) { Identity = new CopyIdentity { Id = "lost" } });
-        SetState("a", state);
+        await StartWithReturnedCopyAsync("a");
 
         var remedies = Assert.Single(RestoreProblems.Of(View, Now)).Remedies.ToList();
 
-        // Before it comes the remedy that copies the missing files.
-        Assert.StartsWith("delete it", remedies[isFirst ? 1 : ^1].Text, StringComparison.Ordinal);
+        Assert.StartsWith("copy the files", remedies[0].Text, StringComparison.Ordinal);
         Assert.Equal(3, remedies.Count);
-
-        SetState("a", NodeStatus.Types.State.Ready);
         await RemedyAsync("delete it", choice: 1);
+    }
+
+    [Theory]
+    [InlineData("a", "down")]
+    [InlineData("c", "down")]
+    [InlineData("a", "removed")]
+    [InlineData("a", "engine")]
+    [InlineData("a", "missing")]
+    [InlineData("a", "recreated")]
+    public async Task Restore_WhileTheCurrentCopyIsAway_DeletesTheOtherLast(string restoredOn, string fault)
+    {
+        await StartWithReturnedCopyAsync(restoredOn);
+        Change<VolumeCopy>("a/data", copy => copy.Expected = copy.Identity = new CopyIdentity { Id = "restored" });
+        var hung = new NodeCondition { Type = NodeCondition.Types.Type.EngineUnresponsive };
+        switch (fault)
+        {
+            case "down":
+                SetState("a", NodeStatus.Types.State.Down);
+                break;
+            case "removed":
+                Commit(new StoreTransaction().Remove(View.Find<Node>("a")!));
+                break;
+            case "engine":
+                Change<Node>("a", node => node.Status.Conditions.Add(hung));
+                break;
+            case "missing":
+                await WithVolumes!.ReportAsync("a");
+                break;
+            default:
+                Change<VolumeCopy>("a/data", copy => copy.Identity = new CopyIdentity { Id = "empty" });
+                break;
+        }
+
+        Assert.Collection(
+            Assert.Single(RestoreProblems.Of(View, Now)).Remedies,
+            remedy => Assert.StartsWith("use that copy", remedy.Text, StringComparison.Ordinal),
+            remedy => Assert.Matches("^delete it.*may be the last copy", remedy.Text));
+
+        // An undo reports the copy that it leaves, as advice.
+        Probed = () => RestoreProblems.Of(View, Now).Where(symptom => symptom.Severity == Severity.Warning);
+        await RemedyAsync("use that copy");
+        Assert.Equal("b", View.LocalVolumes.ClaimsOf("data").Single().NodeId);
     }
 
     [Theory]
@@ -153,6 +180,20 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
 
         Assert.StartsWith("let its services run on b", problem.Remedies[1].Text);
         Assert.StartsWith("swarmctl volume release", Assert.Single(problem.Remedies.SelectMany(r => r.Commands)));
+    }
+
+    private async Task StartWithReturnedCopyAsync(string restoredOn)
+    {
+        await StartAsync(new RestoreProgress { IsSourceLost = true, HasSwitched = true, NewerCopyIds = { "lost" } });
+        Change<VolumeRestore>("restore", row =>
+        {
+            row.SourceNodeId = "b";
+            row.TargetNodeId = restoredOn;
+            row.ClaimIds.Add(View.LocalVolumes.ClaimsOf("data").Single().Id);
+            row.Snapshot = new BackupSnapshot { Time = Now.AddDays(-8).ToTimestamp() };
+        });
+        var copy = new VolumeCopy { Id = "b/data", NodeId = "b", Volume = "data", Mark = Mark.Stale };
+        Create(new VolumeCopy(copy) { Identity = new CopyIdentity { Id = "lost" } });
     }
 
     private async Task ReportPathsAsync(string node, string lineage, ulong inode)
