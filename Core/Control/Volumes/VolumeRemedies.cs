@@ -211,7 +211,12 @@ internal sealed class VolumeRemedies(StoreView view, IVolumeBackups backups, IRe
             switched.Select(claim => $"volume claim {CommandWords.Quote(claim.Volume)} {FlagsFor(nodeId)}"));
     }
 
-    private Remedy Release() => Remedy.Run("start empty", ReleaseLines()).Losing($"all data in {_volumes}");
+    // Without a claim, the scheduler prefers a node that has any copy.
+    private Remedy Release()
+    {
+        var purpose = OtherCopyNodes().Any() ? "start empty, or on another node's copy" : "start empty";
+        return Remedy.Run(purpose, ReleaseLines()).Losing($"all data in {_volumes}");
+    }
 
     private IEnumerable<string> ReleaseLines() => claims.Select(ReleaseLine);
 
