@@ -68,6 +68,8 @@ internal sealed class Machines(TestLab lab, Operator @operator, History history)
             await host.Engine.ImportAsync(image);
         }
 
+        // Docker does not sync an image, and the next step may cut the power.
+        await host.RunAsync("sync", "--file-system", "/var/lib/docker");
         await lab.Swarm.JoinAsync(host, asManager: true);
         history.Note($"a new {host} has joined");
     }
