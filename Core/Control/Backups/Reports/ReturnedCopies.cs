@@ -12,6 +12,9 @@ namespace SwarmOrleans.Control.Backups;
 /// <summary>The problem of a copy that has what a restore lacks, as on a returned machine. Pure.</summary>
 internal static class ReturnedCopies
 {
+    // After an undo or a claim, the two copies have diverged before the restore.
+    private const string LossOfUse = "what was written since the restore, and all else that this copy lacks";
+
     // A node is DOWN at most this long after its last write.
     private static readonly TimeSpan DetectionTime = TimeSpan.FromMinutes(1);
 
@@ -46,13 +49,10 @@ internal static class ReturnedCopies
         var volume = CommandWords.Quote(row.Volume);
         var purpose = LocalMounts.IsBind(row.Volume) ? $"delete it on {node}, or only forget it" : "delete it";
         var verb = LocalMounts.IsBind(row.Volume) ? "release" : "rm";
-        var hasCurrent = IsCurrentCopyUsable(view, row);
+        var hasCurrent = IsCurrentCopyUsable(view, row, copy);
         var drop = Remedy.Run(purpose, $"volume {verb} {volume} --node {node}")
             .Losing(hasCurrent ? dropped : "what may be the last copy of the data");
-
-        // Another node's copy may have left the restored content's history before the backup.
-        var unused = "what was written since the restore" + (isBystander ? ", and all else that this copy lacks" : "");
-        var uses = UsesOf(view, row, copy).Select(use => use.Losing(unused));
+        var uses = UsesOf(view, row, copy).Select(use => use.Losing(LossOfUse));
         var dropsLess = unrestored < now - (row.Progress is null ? now : ContentHistory.SwapOf(row).ToDateTimeOffset());
         var merge = Remedy.Manual($"copy the files that are missing from there, and then delete the copy on {node}")
             .If(hasCurrent && !isBystander && !VolumeKinds.IsDatabase(view, row));
@@ -63,14 +63,21 @@ internal static class ReturnedCopies
     }
 
     // Later restores and moves take the claims off the row's target.
-    private static bool IsCurrentCopyUsable(StoreView view, VolumeRestore row)
+    private static bool IsCurrentCopyUsable(StoreView view, VolumeRestore row, VolumeCopy other)
     {
         var claims = view.LocalVolumes.ClaimsOf(row.Volume).ToList();
         var nodes = claims.Select(claim => claim.NodeId).DefaultIfEmpty(row.TargetNodeId).Select(view.Find<Node>);
         var judge = new CopyJudge(view);
         return nodes.All(node => !TaskFacts.IsDown(node) && NodeConditions.OfEngine(node) is null)
-            && claims.TrueForAll(claim => claim.Warning.Length == 0 && judge.FaultOf(claim) is null);
+            && claims.TrueForAll(claim => claim.Warning.Length == 0 && judge.FaultOf(claim) is null)
+            && !claims.Exists(claim => AreUnrelated(view.LocalVolumes.Copy(claim.NodeId, claim.Volume), other));
     }
+
+    // As after a release and an empty start.
+    private static bool AreUnrelated(VolumeCopy? current, VolumeCopy other) =>
+        current?.Identity is not null
+        && other.Identity is not null
+        && CopyIdentities.LineageOf(current.Identity) != CopyIdentities.LineageOf(other.Identity);
 
     // For how long the copy may have taken writes that the restored content lacks; null if that is not known.
     private static TimeSpan? UnrestoredTimeOf(StoreView view, VolumeRestore row)

@@ -202,8 +202,10 @@ internal static class RestoreUndos
         undo.Progress.UndoesId = row.Id;
         undo.Progress.AsideName = row.Progress.AsideName;
         undo.Progress.RestoredTime = row.Progress.FormerTime;
-        undo.Progress.Loss =
-            $"loses what was written since {ContentHistory.SwapOf(row).ToDateTimeOffset():u}, until a second undo";
+        var loss = $"loses what was written since {ContentHistory.SwapOf(row).ToDateTimeOffset():u}";
+        undo.Progress.Loss = row.Progress.UndoesId.Length > 0
+            ? $"{loss}, and the older data that the last undo brought back, until another undo"
+            : $"{loss}, until a second undo";
         return undo;
     }
 

@@ -82,6 +82,17 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
         await RemedyAsync("delete it", choice: 1);
     }
 
+    [Fact]
+    public async Task Restore_UndoneTwice_AnnouncesTheLossOfOlderData()
+    {
+        await StartWithReturnedCopyAsync("a");
+        Probed = () => RestoreProblems.Of(View, Now).Where(symptom => symptom.Severity == Severity.Warning);
+        await RemedyAsync("use that copy", choice: 2);
+
+        Assert.Contains("the older data that the last undo brought back", await CtlAsync("backup undo data"));
+        Assert.Equal("a", WithVolumes!.NodesOf("db"));
+    }
+
     [Theory]
     [InlineData("a", "down")]
     [InlineData("c", "down")]
@@ -89,10 +100,11 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
     [InlineData("a", "engine")]
     [InlineData("a", "missing")]
     [InlineData("a", "recreated")]
+    [InlineData("a", "started empty")]
     public async Task Restore_WhileTheCurrentCopyIsAway_DeletesTheOtherLast(string restoredOn, string fault)
     {
         await StartWithReturnedCopyAsync(restoredOn);
-        Change<VolumeCopy>("a/data", copy => copy.Expected = copy.Identity = new CopyIdentity { Id = "restored" });
+        var empty = new CopyIdentity { Id = "empty" };
         var hung = new NodeCondition { Type = NodeCondition.Types.Type.EngineUnresponsive };
         switch (fault)
         {
@@ -108,14 +120,17 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
             case "missing":
                 await WithVolumes!.ReportAsync("a");
                 break;
+            case "recreated":
+                Change<VolumeCopy>("a/data", copy => copy.Identity = new CopyIdentity(empty) { Lineage = "lost" });
+                break;
             default:
-                Change<VolumeCopy>("a/data", copy => copy.Identity = new CopyIdentity { Id = "empty" });
+                Change<VolumeCopy>("a/data", copy => copy.Expected = copy.Identity = empty);
                 break;
         }
 
         Assert.Collection(
             Assert.Single(RestoreProblems.Of(View, Now)).Remedies,
-            remedy => Assert.StartsWith("use that copy", remedy.Text, StringComparison.Ordinal),
+            remedy => Assert.Matches("^use that copy.*all else that this copy lacks", remedy.Text),
             remedy => Assert.Matches("^delete it.*may be the last copy", remedy.Text));
 
         // An undo reports the copy that it leaves, as advice.
@@ -194,6 +209,8 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
         });
         var copy = new VolumeCopy { Id = "b/data", NodeId = "b", Volume = "data", Mark = Mark.Stale };
         Create(new VolumeCopy(copy) { Identity = new CopyIdentity { Id = "lost" } });
+        var restored = new CopyIdentity { Id = "restored", Lineage = "lost" };
+        Change<VolumeCopy>("a/data", current => current.Expected = current.Identity = restored);
     }
 
     private async Task ReportPathsAsync(string node, string lineage, ulong inode)
