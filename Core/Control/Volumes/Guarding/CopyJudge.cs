@@ -80,11 +80,13 @@ public sealed class CopyJudge(StoreView view)
         var restore = $"restore it with \"swarmctl volume restore {copy.Volume} FILE --node {node}";
         if (copy.IsMissing)
         {
+            var hasOthers = view.LocalVolumes.CopiesOf(copy.Volume).Any(other => other.NodeId != copy.NodeId);
             return new CopyFault(
                 $"{TitleOf(copy)} is missing",
                 $"mount its disk and restart the engine, {restore}\", "
                 + $"use another copy with \"swarmctl volume claim {copy.Volume} --node NODE\", "
-                + $"or start empty with \"swarmctl volume release {copy.Volume} --node {node}\"");
+                + $"or start empty with \"swarmctl volume release {copy.Volume} --node {node}\""
+                + (hasOthers ? ", after which the task may also start on another node's copy" : ""));
         }
 
         var problem = $"{TitleOf(copy)} was recreated, and is missing the data that it had";
