@@ -49,35 +49,43 @@ internal static class ReturnedCopies
         var volume = CommandWords.Quote(row.Volume);
         var purpose = LocalMounts.IsBind(row.Volume) ? $"delete it on {node}, or only forget it" : "delete it";
         var verb = LocalMounts.IsBind(row.Volume) ? "release" : "rm";
-        var hasCurrent = IsCurrentCopyUsable(view, row, copy);
+        var hasCurrent = IsCurrentCopyUsable(view, row);
         var drop = Remedy.Run(purpose, $"volume {verb} {volume} --node {node}")
             .Losing(hasCurrent ? dropped : "what may be the last copy of the data");
         var uses = UsesOf(view, row, copy).Select(use => use.Losing(LossOfUse));
         var dropsLess = unrestored < now - (row.Progress is null ? now : ContentHistory.SwapOf(row).ToDateTimeOffset());
         var merge = Remedy.Manual($"copy the files that are missing from there, and then delete the copy on {node}")
             .If(hasCurrent && !isBystander && !VolumeKinds.IsDatabase(view, row));
-        Remedy[] remedies = dropsLess && hasCurrent ? [merge, drop, .. uses] : [merge, .. uses, drop];
+
+        // With an undo, an operator has chosen between the two copies already.
+        var dropsFirst = hasCurrent && (dropsLess || row.Progress is { UndoesId.Length: > 0 });
+        Remedy[] remedies = dropsFirst ? [merge, drop, .. uses] : [merge, .. uses, drop];
         var severity = hasReturned && !isComplete ? Severity.Warning : Severity.Advice;
         var symptom = RestoreProblems.SymptomOf(row, ProblemKinds.Restore, severity, cause, remedies);
         return row.IsRecovery ? symptom : symptom with { Id = $"{ProblemKinds.Restore}/{copy.Id}" };
     }
 
     // Later restores and moves take the claims off the row's target.
-    private static bool IsCurrentCopyUsable(StoreView view, VolumeRestore row, VolumeCopy other)
+    private static bool IsCurrentCopyUsable(StoreView view, VolumeRestore row)
     {
         var claims = view.LocalVolumes.ClaimsOf(row.Volume).ToList();
         var nodes = claims.Select(claim => claim.NodeId).DefaultIfEmpty(row.TargetNodeId).Select(view.Find<Node>);
         var judge = new CopyJudge(view);
         return nodes.All(node => !TaskFacts.IsDown(node) && NodeConditions.OfEngine(node) is null)
             && claims.TrueForAll(claim => claim.Warning.Length == 0 && judge.FaultOf(claim) is null)
-            && !claims.Exists(claim => AreUnrelated(view.LocalVolumes.Copy(claim.NodeId, claim.Volume), other));
+            && !claims.Exists(claim => HasOtherData(view.LocalVolumes.Copy(claim.NodeId, claim.Volume), row));
     }
 
-    // As after a release and an empty start.
-    private static bool AreUnrelated(VolumeCopy? current, VolumeCopy other) =>
-        current?.Identity is not null
-        && other.Identity is not null
-        && CopyIdentities.LineageOf(current.Identity) != CopyIdentities.LineageOf(other.Identity);
+    // As after a release and an empty start. An undo to another node uses the copy that was there.
+    private static bool HasOtherData(VolumeCopy? current, VolumeRestore row)
+    {
+        var installed = row.Progress is null
+            ? null
+            : row.Progress.Identity ?? row.FormerCopyOn(row.TargetNodeId)?.Identity;
+        var lineage = installed is null ? row.Snapshot?.Lineage : CopyIdentities.LineageOf(installed);
+        return current?.Identity is { } identity && lineage is { Length: > 0 }
+            && CopyIdentities.LineageOf(identity) != lineage;
+    }
 
     // For how long the copy may have taken writes that the restored content lacks; null if that is not known.
     private static TimeSpan? UnrestoredTimeOf(StoreView view, VolumeRestore row)

@@ -139,6 +139,21 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
         Assert.Equal("b", View.LocalVolumes.ClaimsOf("data").Single().NodeId);
     }
 
+    [Fact]
+    public async Task Restore_UndoneAfterAnEmptyStart_DoesNotAdviseTheEmptyCopy()
+    {
+        await StartWithReturnedCopyAsync("a");
+        Change<VolumeCopy>("a/data", copy => copy.Expected = copy.Identity = new CopyIdentity { Id = "empty" });
+        Probed = () => RestoreProblems.Of(View, Now).Where(symptom => symptom.Severity == Severity.Warning);
+        await RemedyAsync("use that copy");
+
+        Assert.Collection(
+            Assert.Single(RestoreProblems.Of(View, Now)).Remedies,
+            remedy => Assert.StartsWith("copy the files", remedy.Text, StringComparison.Ordinal),
+            remedy => Assert.Matches("^delete it.*written only on a", remedy.Text),
+            remedy => Assert.StartsWith("use that copy", remedy.Text, StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(1, "use that copy", "b")]
     [InlineData(2, "delete it on b", "a")]
@@ -205,7 +220,7 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
             row.SourceNodeId = "b";
             row.TargetNodeId = restoredOn;
             row.ClaimIds.Add(View.LocalVolumes.ClaimsOf("data").Single().Id);
-            row.Snapshot = new BackupSnapshot { Time = Now.AddDays(-8).ToTimestamp() };
+            row.Snapshot = new BackupSnapshot { Time = Now.AddDays(-8).ToTimestamp(), Lineage = "lost" };
         });
         var copy = new VolumeCopy { Id = "b/data", NodeId = "b", Volume = "data", Mark = Mark.Stale };
         Create(new VolumeCopy(copy) { Identity = new CopyIdentity { Id = "lost" } });
