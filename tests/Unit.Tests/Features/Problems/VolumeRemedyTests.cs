@@ -53,7 +53,7 @@ public sealed class VolumeRemedyTests : RemedyTest
 
     [Theory]
     [InlineData(1, "use the copy on c")]
-    [InlineData(2, "start empty")]
+    [InlineData(2, "start empty, or on another node's copy")]
     public async Task BelowReplicas_OnADeadMachine_AlsoEndsWithoutIt(int choice, string text)
     {
         var world = await StartAsync(VolumeAffinity.Require);
