@@ -39,7 +39,7 @@ internal static class LogStartup
         }
         else if (!isNew)
         {
-            await services.Get<GroupMonitor>().CheckAsync(cancellationToken);
+            await services.Get<GroupMonitor>().CheckBeforeStartAsync(cancellationToken);
         }
 
         var log = await RaftLog.StartAsync(

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Clusters;
@@ -12,10 +13,10 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LeaderlessInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ElectionWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(20);
 
     private readonly ILogger _logger = options.LoggerFactory.CreateLogger<GroupMonitor>();
     private readonly TimeProvider _time = options.TimeProvider;
-    private readonly GroupSurvey _survey = new(peers, options.Security);
     private readonly AsyncSignal _unsaved = new();
     private readonly TaskCompletionSource _removed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -32,36 +33,15 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
             _ => _unsaved.Set(), _ => _unsaved.Set(), stop, ObjectKind.Cluster, ObjectKind.Manager),
         _removed.Task.WaitAsync);
 
-    /// <summary>One round. Before a start, it keeps evicted managers from electing a leader among themselves.</summary>
+    /// <summary>Keeps evicted managers from electing a leader among themselves, before their log is open.</summary>
     /// <inheritdoc cref="RunAsync" path="/exception" />
-    public async Task CheckAsync(CancellationToken cancellationToken)
+    public async Task CheckBeforeStartAsync(CancellationToken cancellationToken)
     {
-        var mayBeEvicted = !HasLeader(store.Leadership);
-        var answers = new List<GroupReport>();
-        var asking = own.Report();
-        await foreach (var other in _survey.AskAllAsync(asking, AddressesToAsk(asking), cancellationToken))
+        var began = _time.GetTimestamp();
+        while (await CheckAsync(cancellationToken) is { } awaited && _time.GetElapsedTime(began) < StartWait)
         {
-            Note(other);
-            answers.Add(other);
-            if (_removed.Task.IsCompleted || (mayBeEvicted && GroupRules.IsOwnLeader(asking, other)))
-            {
-                break;
-            }
-        }
-
-        if (_removed.Task.IsCompleted)
-        {
-            await _removed.Task;
-        }
-
-        if (asking.IsLeader && answers.Exists(other => GroupRules.IsCopyOfLiving(asking, other)))
-        {
-            await DisownAncestorsAsync(cancellationToken);
-        }
-
-        if (mayBeEvicted && GroupRules.FindEvictor(own.Report(), answers) is { } leader)
-        {
-            throw new OutsideGroupException(leader.Addr) { ReplacedGroupIds = leader.AncestorIds };
+            LogWaiting(awaited);
+            await Task.Delay(LeaderlessInterval, _time, cancellationToken);
         }
     }
 
@@ -101,6 +81,42 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
         }
 
         Splits.Note(report, other);
+    }
+
+    // One round. Returns the address of a manager that may yet evict this one, or null.
+    private async Task<string?> CheckAsync(CancellationToken cancellationToken)
+    {
+        var late = new ConcurrentBag<string>();
+        var survey = new GroupSurvey(peers, options.Security) { OnTimeout = late.Add };
+        var mayBeEvicted = !HasLeader(store.Leadership);
+        var answers = new List<GroupReport>();
+        var asking = own.Report();
+        await foreach (var other in survey.AskAllAsync(asking, AddressesToAsk(asking), cancellationToken))
+        {
+            Note(other);
+            answers.Add(other);
+            if (_removed.Task.IsCompleted || (mayBeEvicted && GroupRules.IsOwnLeader(asking, other)))
+            {
+                break;
+            }
+        }
+
+        if (_removed.Task.IsCompleted)
+        {
+            await _removed.Task;
+        }
+
+        if (asking.IsLeader && answers.Exists(other => GroupRules.IsCopyOfLiving(asking, other)))
+        {
+            await DisownAncestorsAsync(cancellationToken);
+        }
+
+        if (mayBeEvicted && GroupRules.FindEvictor(own.Report(), answers) is { } leader)
+        {
+            throw new OutsideGroupException(leader.Addr) { ReplacedGroupIds = leader.AncestorIds };
+        }
+
+        return GroupRules.FindAwaited(asking, answers, late);
     }
 
     private static bool HasLeader(Store.Log.LeadershipState leadership) =>
@@ -168,6 +184,10 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
         "this manager's address {Address} is not in its Raft group ({Members}); it rejoins once the others have a "
         + "leader. If they have no quorum without it, restart it at its old address")]
     private partial void LogMoved(string address, string members);
+
+    [LoggerMessage(5034, LogLevel.Information,
+        "not voting yet: the manager at {Address} may have replaced this Raft group")]
+    private partial void LogWaiting(string address);
 
     [LoggerMessage(5033, LogLevel.Warning,
         "the swarm that this state was copied from still has a leader; no removal here will stop its managers")]

@@ -8,8 +8,11 @@ namespace SwarmOrleans.Silo.Group;
 /// <summary>Exchanges reports with other managers.</summary>
 internal sealed class GroupSurvey(PeerChannels peers, SecurityConfig security)
 {
-    // Dead machines take this long. A manager that answers later is missed, and may find a second group.
+    // Dead machines take this long.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>Gets each address whose call has timed out: its machine may be dead, or only busy.</summary>
+    public Action<string>? OnTimeout { get; init; }
 
     /// <summary>Asks the addresses at once, and the leaders that they name. Yields the answers as they come.</summary>
     public async IAsyncEnumerable<GroupReport> AskAllAsync(
@@ -49,6 +52,11 @@ internal sealed class GroupSurvey(PeerChannels peers, SecurityConfig security)
         catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
         {
             return await AskEarlierVersionAsync(own, address, options);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.DeadlineExceeded)
+        {
+            OnTimeout?.Invoke(address);
+            return null;
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {

@@ -41,6 +41,20 @@ public static class GroupRules
         return others.FirstOrDefault(other => other.IsLeader && Evicts(other, own));
     }
 
+    /// <summary>The address of a manager that may still turn out to evict a starting one; null for none.</summary>
+    /// <param name="own">The starting manager's report.</param>
+    /// <param name="others">The answers that it has.</param>
+    /// <param name="late">The addresses whose calls have timed out.</param>
+    public static string? FindAwaited(GroupReport own, IReadOnlyList<GroupReport> others, IEnumerable<string> late)
+    {
+        if (others.Any(other => IsOwnLeader(own, other)))
+        {
+            return null;
+        }
+
+        return others.FirstOrDefault(other => GivesWay(own, other))?.Addr ?? late.FirstOrDefault(own.Members.Contains);
+    }
+
     /// <summary>Whether the other manager leads a group of which this one is a member.</summary>
     public static bool IsOwnLeader(GroupReport own, GroupReport other) =>
         other.IsLeader && !AreApart(own, other) && other.Members.Contains(own.Addr);

@@ -29,6 +29,21 @@ public sealed class GroupRulesTests
     }
 
     [Fact]
+    public void Start_WaitsForALateMember_AndForTheLeaderOfAGroupThatReplacesItsOwn()
+    {
+        Assert.Equal("s", GroupRules.FindAwaited(Old("a"), [Old("b")], late: ["s"]));
+        Assert.Equal("s", GroupRules.FindAwaited(Old("a"), [Old("b"), Forced(leader: "")], late: []));
+    }
+
+    [Fact]
+    public void Start_DoesNotWait_ForARefusedCall_AFormerMember_OrBesideItsLeader()
+    {
+        Assert.Null(GroupRules.FindAwaited(Old("a"), [Old("b")], late: []));
+        Assert.Null(GroupRules.FindAwaited(Forced(leader: ""), [], late: ["a", "b"]));
+        Assert.Null(GroupRules.FindAwaited(Old("a"), [Old("b", leader: "b")], late: ["s"]));
+    }
+
+    [Fact]
     public void MutualRemoval_StopsNeither_EvenThroughAManagerThatJoinedLater()
     {
         var old = Old("a", leader: "a").Removing("s");

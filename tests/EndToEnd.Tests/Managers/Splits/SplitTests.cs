@@ -137,6 +137,27 @@ public sealed class SplitTests : LabTest
 
     [Fact]
     [Trait(Tier.Trait, Tier.Extended)]
+    public async Task EvictedManagers_ThatReturnWhileTheSurvivorStalls_JoinIt()
+    {
+        await using var machines = await StartMachinesAsync();
+        await machines.LoseAsync(Others);
+        await ForceAndWaitAsync(machines);
+
+        await Survivor.Swarmd.Process.FreezeAsync();
+        await machines.ReturnAsync(Others);
+        await Task.WhenAll(Others.Select(host => host.UntilPrintsAsync("ss -Hltn | grep -o :4242", ":4242")));
+
+        // The stall outlasts one call and an election.
+        await Task.Delay(TimeSpan.FromSeconds(12), TestContext.Current.CancellationToken);
+        await Survivor.Swarmd.Process.ThawAsync();
+
+        await Wait.UntilAsync("one swarm", async () =>
+            await GroupView.TakeAsync(Hosts) is { Count: 3 } views
+            && views.All(view => view is { Writes: "h0 h1 h2", Split: null }));
+    }
+
+    [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
     public async Task Agent_StaysWithItsGroup_WhileThatHasNoLeader()
     {
         await using var machines = await StartMachinesAsync();
