@@ -123,6 +123,11 @@ public sealed class ServingStore(SwarmStore store, TimeProvider time) : ISwarmSt
                 throw new NotLeaderException("this manager has no leader", e);
             }
 
+            if (!store.IsAttached)
+            {
+                throw new NotLeaderException("this manager has no leader, and is starting", e);
+            }
+
             stale.Happened = true;
             stale.MinimumAge = IsLed(store.Leadership) ? default : time.GetElapsedTime(Volatile.Read(ref _ledAt));
             return store.Current;

@@ -22,7 +22,12 @@ public sealed class BackupService(ISwarmStore store, ManagerOptions options) : B
         ArgumentNullException.ThrowIfNull(responseStream);
         ArgumentNullException.ThrowIfNull(context);
         var view = await ViewAsync(request.AllowStale, context.CancellationToken);
-        var unlockKey = view.Cluster is { } cluster ? ClusterLocking.UnlockKeyOf(cluster)?.Text : null;
+        if (view.Cluster is not { } cluster)
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, "this manager is starting; try again"));
+        }
+
+        var unlockKey = ClusterLocking.UnlockKeyOf(cluster)?.Text;
         var usesUnlockKey = request.Passphrase.Length == 0;
         var passphrase = usesUnlockKey ? unlockKey : request.Passphrase;
         if (passphrase is null)

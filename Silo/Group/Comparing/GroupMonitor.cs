@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Clusters;
@@ -17,6 +16,7 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
 
     private readonly ILogger _logger = options.LoggerFactory.CreateLogger<GroupMonitor>();
     private readonly TimeProvider _time = options.TimeProvider;
+    private readonly GroupSurvey _survey = new(peers, options.Security);
     private readonly AsyncSignal _unsaved = new();
     private readonly TaskCompletionSource _removed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -38,9 +38,15 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
     public async Task CheckBeforeStartAsync(CancellationToken cancellationToken)
     {
         var began = _time.GetTimestamp();
+        string? logged = null;
         while (await CheckAsync(cancellationToken) is { } awaited && _time.GetElapsedTime(began) < StartWait)
         {
-            LogWaiting(awaited);
+            if (awaited != logged)
+            {
+                LogWaiting(awaited);
+                logged = awaited;
+            }
+
             await Task.Delay(LeaderlessInterval, _time, cancellationToken);
         }
     }
@@ -86,12 +92,10 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
     // One round. Returns the address of a manager that may yet evict this one, or null.
     private async Task<string?> CheckAsync(CancellationToken cancellationToken)
     {
-        var late = new ConcurrentBag<string>();
-        var survey = new GroupSurvey(peers, options.Security) { OnTimeout = late.Add };
         var mayBeEvicted = !HasLeader(store.Leadership);
         var answers = new List<GroupReport>();
         var asking = own.Report();
-        await foreach (var other in survey.AskAllAsync(asking, AddressesToAsk(asking), cancellationToken))
+        await foreach (var other in _survey.AskAllAsync(asking, AddressesToAsk(asking), cancellationToken))
         {
             Note(other);
             answers.Add(other);
@@ -116,7 +120,7 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
             throw new OutsideGroupException(leader.Addr) { ReplacedGroupIds = leader.AncestorIds };
         }
 
-        return GroupRules.FindAwaited(asking, answers, late);
+        return GroupRules.FindAwaited(asking, answers);
     }
 
     private static bool HasLeader(Store.Log.LeadershipState leadership) =>

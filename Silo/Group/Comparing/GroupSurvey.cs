@@ -11,9 +11,6 @@ internal sealed class GroupSurvey(PeerChannels peers, SecurityConfig security)
     // Dead machines take this long.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>Gets each address whose call has timed out: its machine may be dead, or only busy.</summary>
-    public Action<string>? OnTimeout { get; init; }
-
     /// <summary>Asks the addresses at once, and the leaders that they name. Yields the answers as they come.</summary>
     public async IAsyncEnumerable<GroupReport> AskAllAsync(
         GroupReport own, IEnumerable<string> addresses, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -52,11 +49,6 @@ internal sealed class GroupSurvey(PeerChannels peers, SecurityConfig security)
         catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
         {
             return await AskEarlierVersionAsync(own, address, options);
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.DeadlineExceeded)
-        {
-            OnTimeout?.Invoke(address);
-            return null;
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {

@@ -42,17 +42,22 @@ public static class GroupRules
     }
 
     /// <summary>The address of a manager that may still turn out to evict a starting one; null for none.</summary>
-    /// <param name="own">The starting manager's report.</param>
-    /// <param name="others">The answers that it has.</param>
-    /// <param name="late">The addresses whose calls have timed out.</param>
-    public static string? FindAwaited(GroupReport own, IReadOnlyList<GroupReport> others, IEnumerable<string> late)
+    public static string? FindAwaited(GroupReport own, IReadOnlyList<GroupReport> others)
     {
         if (others.Any(other => IsOwnLeader(own, other)))
         {
             return null;
         }
 
-        return others.FirstOrDefault(other => GivesWay(own, other))?.Addr ?? late.FirstOrDefault(own.Members.Contains);
+        if (others.FirstOrDefault(other => GivesWay(own, other)) is { } successor)
+        {
+            return successor.Addr;
+        }
+
+        // Nobody forces a manager while its group has a leader, unless the swarm is split already.
+        var wasJustLed = others.Any(other => !AreApart(own, other) && other.HasLeaderSince is not null);
+        var silent = own.Members.Except([own.Addr, .. others.Select(other => other.Addr)]);
+        return wasJustLed ? null : silent.FirstOrDefault();
     }
 
     /// <summary>Whether the other manager leads a group of which this one is a member.</summary>

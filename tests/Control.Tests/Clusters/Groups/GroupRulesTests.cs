@@ -29,18 +29,19 @@ public sealed class GroupRulesTests
     }
 
     [Fact]
-    public void Start_WaitsForALateMember_AndForTheLeaderOfAGroupThatReplacesItsOwn()
+    public void Start_WaitsForASilentMember_AndForTheLeaderOfAGroupThatReplacesItsOwn()
     {
-        Assert.Equal("s", GroupRules.FindAwaited(Old("a"), [Old("b")], late: ["s"]));
-        Assert.Equal("s", GroupRules.FindAwaited(Old("a"), [Old("b"), Forced(leader: "")], late: []));
+        Assert.Equal("s", GroupRules.FindAwaited(Old("a"), [Old("b")]));
+        Assert.Equal("s", GroupRules.FindAwaited(Old("a"), [Old("b"), Forced(leader: "")]));
     }
 
     [Fact]
-    public void Start_DoesNotWait_ForARefusedCall_AFormerMember_OrBesideItsLeader()
+    public void Start_DoesNotWait_OnceAllHaveAnswered_OrIfItsGroupHasJustHadALeader()
     {
-        Assert.Null(GroupRules.FindAwaited(Old("a"), [Old("b")], late: []));
-        Assert.Null(GroupRules.FindAwaited(Forced(leader: ""), [], late: ["a", "b"]));
-        Assert.Null(GroupRules.FindAwaited(Old("a"), [Old("b", leader: "b")], late: ["s"]));
+        Assert.Null(GroupRules.FindAwaited(Old("a"), [Old("b"), Old("s")]));
+        Assert.Null(GroupRules.FindAwaited(Forced(leader: ""), []));
+        Assert.Null(GroupRules.FindAwaited(Old("a"), [Old("b", leader: "b")]));
+        Assert.Null(GroupRules.FindAwaited(Old("a"), [new GroupReport(Old("b")) { HasLeaderSince = new() }]));
     }
 
     [Fact]

@@ -135,25 +135,48 @@ public sealed class SplitTests : LabTest
             await GroupView.TakeAsync([Survivor, Others[1]]) is [{ Writes: "h0 h2", Split: null }, _]);
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait(Tier.Trait, Tier.Extended)]
-    public async Task EvictedManagers_ThatReturnWhileTheSurvivorStalls_JoinIt()
+    public async Task EvictedManagers_ThatReturnWhileTheSurvivorStallsOrRestarts_JoinIt(bool restarts)
     {
         await using var machines = await StartMachinesAsync();
         await machines.LoseAsync(Others);
         await ForceAndWaitAsync(machines);
 
-        await Survivor.Swarmd.Process.FreezeAsync();
-        await machines.ReturnAsync(Others);
-        await Task.WhenAll(Others.Select(host => host.UntilPrintsAsync("ss -Hltn | grep -o :4242", ":4242")));
-
-        // The stall outlasts one call and an election.
-        await Task.Delay(TimeSpan.FromSeconds(12), TestContext.Current.CancellationToken);
-        await Survivor.Swarmd.Process.ThawAsync();
+        if (restarts)
+        {
+            await machines.WhileStoppedAsync(Survivor, async () =>
+            {
+                await ReturnOthersAsync();
+                await Survivor.Swarmd.StartAsync();
+            });
+        }
+        else
+        {
+            await Survivor.Swarmd.Process.FreezeAsync();
+            await ReturnOthersAsync();
+            await Survivor.Swarmd.Process.ThawAsync();
+        }
 
         await Wait.UntilAsync("one swarm", async () =>
             await GroupView.TakeAsync(Hosts) is { Count: 3 } views
             && views.All(view => view is { Writes: "h0 h1 h2", Split: null }));
+
+        async Task ReturnOthersAsync()
+        {
+            await machines.ReturnAsync(Others);
+            await Wait.UntilAsync("they wait", () => Others.All(host => CountInLog(host, "not voting yet") > 0));
+
+            // Meanwhile they must not pass for an empty swarm.
+            foreach (var command in new[] { "service ls", "cluster backup state --stale --passphrase-file key" })
+            {
+                var result = await Others[0].TryAsync("sh", "-c", $"echo a-passphrase > key; swarmctl {command}");
+                Assert.False(result.IsSuccess, result.StandardOutput);
+                Assert.Matches("does not have a leader|is starting", result.StandardError);
+            }
+        }
     }
 
     [Fact]
