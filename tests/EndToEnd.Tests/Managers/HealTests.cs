@@ -27,6 +27,12 @@ public sealed class HealTests
             await client.WriteAsync("acknowledged");
         }
 
+        // The other two are a quorum, so only a read shows that the write has reached the survivor.
+        using (var client = ControlConnection.Open(swarm.SocketOf("m3")))
+        {
+            Assert.Equal(1, await client.ConfigsAsync());
+        }
+
         swarm.Contact = "m3";
         await Task.WhenAll(new[] { "m1", "m2" }.Select(swarm.KillAsync));
         await NothingCanBeChangedAsync(swarm);
