@@ -11,7 +11,6 @@ internal sealed class NodeField : BaseProcessor<LogRecord>
     /// <inheritdoc />
     public override void OnEnd(LogRecord data)
     {
-        ArgumentNullException.ThrowIfNull(data);
         var fields = data.Attributes ?? [];
         if (Telemetry.NodeId is { } id && !fields.Any(f => f.Key == Key))
         {

@@ -4,7 +4,7 @@
 #   [ROUNDS=3] [RELEASE=COMMIT] benchmarks/compare.sh [WORKLOAD...]
 set -euo pipefail
 cd "$(dirname "$0")/.."
-release=${RELEASE:-2d6ab24}
+release=${RELEASE:-81d2715}
 earlier=$(tests/build-release.sh "$release" package)
 dotnet build benchmarks/Cluster -c Release -v q >&2
 ./package linux-x64 >&2

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Builds an earlier release once, in artifacts/releases, and prints the path of the result.
-# Usage: tests/build-release.sh COMMIT programs|tests|package|nuget|standalone
+# Usage: tests/build-release.sh COMMIT programs|tests|package|nuget
 set -euo pipefail
 cd "$(dirname "$0")/.."
 commit=$(git rev-parse --verify --short=7 "${1:?COMMIT}^{commit}")
-kind=${2:?programs, tests, package, nuget or standalone}
+kind=${2:?programs, tests, package or nuget}
 tree=$PWD/artifacts/releases/$commit
 export RunAnalyzers=false
 
@@ -27,21 +27,12 @@ END
   CustomBeforeMicrosoftCommonTargets=$tree/runtime.targets "$@"
 }
 build_package() { with_fixed_runtime "$tree/package" linux-x64; }
-# The first commits have no script that makes a package.
-build_standalone() {
-  local project
-  for project in Node Cli; do
-    with_fixed_runtime dotnet publish "$tree/$project" -c Release --use-current-runtime --self-contained -v q \
-      --artifacts-path "$tree/artifacts/standalone" -o "$tree/standalone" -p:PublishSingleFile=true \
-      -p:IncludeNativeLibrariesForSelfExtract=true -p:PublishReadyToRun=false -p:DebugType=none
-  done
-}
 build_nuget() { "$tree/package" nuget; }
 
 # The release keeps its target framework, so its package has the .NET of its time. Its other programs run on today's.
 use_installed_sdk() {
   cp global.json "$tree"
-  printf '%s\n' -p:RollForward=Major -p:LangVersion=14 -p:TreatWarningsAsErrors=false > "$tree/Directory.Build.rsp"
+  printf '%s\n' -p:RollForward=Major -p:TreatWarningsAsErrors=false > "$tree/Directory.Build.rsp"
 }
 
 mkdir -p "$tree"
@@ -62,5 +53,4 @@ case $kind in
   tests) echo "$tree" ;;
   package) ls "$tree"/artifacts/packages/*_amd64.deb ;;
   nuget) echo "$tree/artifacts/packages" ;;
-  standalone) echo "$tree/standalone" ;;
 esac

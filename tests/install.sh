@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs, upgrades and removes the Debian package on two new Debian machines: folders made by debootstrap, with a network each. The daemons run with the
 # command line of their systemd unit, and a service runs on both machines from the first version to the last. As root, on Debian; takes some minutes.
-# Usage: tests/install.sh [[OLD.deb] NEW.deb]; what is not given is built: the new one from a clean clone, the old one from the first commit whose state is kept.
+# Usage: tests/install.sh [[OLD.deb] NEW.deb]; by default, the last release and a clean clone are built.
 # DEBIAN names a folder that keeps the images for later runs.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -63,15 +63,7 @@ else
   git clone -q "file://$PWD" "$work/new"
   [ $# -eq 1 ] || (cd "$work/new" && ./package "$platform" > /dev/null)
   new=$(realpath "${1:-$(ls "$work"/new/artifacts/packages/*.deb)}")
-  programs=$(tests/build-release.sh 5c3830d standalone)
-  mkdir "$work/old"
-  cp -r "$programs" "$work/old/$platform"
-  # That commit has no unit of its own, and its swarmd refuses the later options.
-  sed -i 's|^ExecStart=.*|ExecStart=/usr/bin/swarmd --listen-control-api /run/swarmd.sock $SWARMD_OPTIONS|' \
-    "$work/new/deploy/debian/swarmd.service"
-  touch "$work/old/$platform/THIRD-PARTY-NOTICES"
-  "$work/new/deploy/debian/build" "$work/old/$platform" 0.0.1 "$work" > /dev/null
-  old=$(ls "$work"/*.deb)
+  old=/work/main/artifacts/releases/81d2715/artifacts/packages/swarmorleans_0.6.0_amd64.deb
 fi
 
 say 'two new Debian machines'

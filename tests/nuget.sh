@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes swarmctl and SwarmOrleans.Client as NuGet packages, installs both from their folder, and runs the program of the library's page against a swarm.
-# Package validation compares the libraries with those of 0.5.0.
+# Package validation compares the libraries with those of 0.6.0.
 # Uses the swarmd in artifacts/bin/Node/release; takes some minutes.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -13,18 +13,8 @@ cleanup() {
 trap cleanup EXIT
 
 # Packages of one version are never read again: each run has its own.
-version=0.6.0-test$(date +%s)
-earlier=$(tests/build-release.sh 2d6ab24 nuget)
-baseline=$work/baseline
-mkdir "$baseline"
-# Package validation compares only libraries of one target framework.
-for package in "$earlier"/SwarmOrleans.*.nupkg; do
-  unpacked=$work/unpacked/${package##*/}
-  python3 -m zipfile -e "$package" "$unpacked"
-  mv "$unpacked"/lib/{net10.0,net11.0}
-  sed -i 's/"net10.0"/"net11.0"/' "$unpacked"/*.nuspec
-  python3 -m zipfile -c "$baseline/${package##*/}" "$unpacked"/*
-done
+version=0.7.0-test$(date +%s)
+baseline=$(tests/build-release.sh 81d2715 nuget)
 BASELINE_PACKAGES=$baseline VERSION=$version ./package nuget
 mv artifacts/packages/*"$version.nupkg" "$work"
 cat > "$work/nuget.config" << CONFIG

@@ -20,7 +20,6 @@ lists_services() {
   prints '"proxy"' inside 0 proxy "perl -MIO::Socket::UNIX -e '\$s = IO::Socket::UNIX->new(q(/docker.sock)); print \$s qq(GET /services HTTP/1.0\r\n\r\n); print <\$s>'"
 }
 
-# On macvlan networks, standalone containers resolve no service names under systemd-resolved.
 works() { tasks_work && engine 0 exec tool timeout 3 wget -qO- http://web/cgi-bin/who; }
 install_package() { cp "$1" "$root/root/package.deb"; guest dpkg -i /root/package.deb > /dev/null; }
 

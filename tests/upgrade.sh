@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Upgrades a swarm of three managers and a worker in the order that docs/operations/upgrading.md gives, from an earlier version to this tree's. Managers of both versions run
-# side by side; after each step services are made and scaled, and no task is started again. As root, on Linux; takes some minutes.
-# Usage: tests/upgrade.sh [COMMIT]; by default from the first commit whose state is kept. OLD and NEW name programs swarmd that are built already.
+# Upgrades three managers and a worker by hand, from the last release to this tree. After each step services are made
+# and scaled through every manager, and no task is started again. As root, on Linux; takes some minutes.
+# Usage: tests/upgrade.sh [COMMIT]; by default the last release. OLD and NEW name programs swarmd that are built.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 [ "${UPGRADE_NETWORK:-}" ] || UPGRADE_NETWORK=1 exec unshare --net sh -c 'ip link set lo up; exec "$@"' sh "$0" "$@"
@@ -21,7 +21,7 @@ say() { echo "== $1"; }
 await() { for _ in $(seq 900); do if "${@:2}"; then return; fi; sleep 0.2; done; fail "not within three minutes: $1"; }
 
 if [ -z "${OLD:-}" ]; then
-  OLD=$(tests/build-release.sh "${1:-5c3830d}" programs)/Node/release/swarmd
+  OLD=$(tests/build-release.sh "${1:-81d2715}" programs)/Node/release/swarmd
 fi
 if [ -z "${NEW:-}" ]; then
   for project in Node Cli; do dotnet build -c Release $project -v q > /dev/null; done

@@ -20,7 +20,6 @@ public interface IDispatcherClient
     /// <summary>The same, with all that a heartbeat can carry.</summary>
     async Task<HeartbeatResponse> HeartbeatAsync(HeartbeatRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         var period = await HeartbeatAsync(request.SessionId, request.Conditions, cancellationToken);
         return new HeartbeatResponse { Period = Duration.FromTimeSpan(period) };
     }
@@ -32,7 +31,6 @@ public interface IDispatcherClient
     IAsyncEnumerable<AssignmentsMessage> AssignmentsAsync(
         AssignmentsRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         return AssignmentsAsync(request.SessionId, cancellationToken);
     }
 

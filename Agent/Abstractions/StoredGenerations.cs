@@ -32,7 +32,6 @@ public sealed class StoredGenerations
     // A restore that is rolled back numbers the former content anew, with a later installed version.
     private Entry? NewerThan(ObservedCopy copy)
     {
-        ArgumentNullException.ThrowIfNull(copy);
         if (copy.Identity is not { } found || !_entries.TryGetValue(copy.Volume, out var entry))
         {
             return null;

@@ -52,14 +52,9 @@ public sealed class BackupAgent : IAsyncDisposable
     /// <summary>The handler of <see cref="BackupNames.Protocol"/>.</summary>
     public async Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(stream);
         var command = await stream.ReceiveAsync<BackupCommand>(cancellationToken);
         var reply = new BackupReply();
-        if (command.Verb == Verb.Restore && IsValid(command))
-        {
-            await RestoreAsync(command, reply, stream, cancellationToken);
-        }
-        else if (command.Stages)
+        if (command.Stages)
         {
             var exchange = new StagedExchange(stream);
             await exchange.RunAsync(
@@ -76,7 +71,7 @@ public sealed class BackupAgent : IAsyncDisposable
     public Task ServeRestoreAsync(NodeStream stream, CancellationToken cancellationToken) =>
         _restores.ServeAsync(stream, cancellationToken);
 
-    /// <summary>The handler of the protocol of <see cref="NodeCapabilities.ContinuousBackups"/>.</summary>
+    /// <summary>The handler of <see cref="StreamNames.Wal"/>.</summary>
     public Task ServeWalAsync(NodeStream stream, CancellationToken cancellationToken) =>
         _wal.ServeAsync(stream, cancellationToken);
 
@@ -138,16 +133,11 @@ public sealed class BackupAgent : IAsyncDisposable
             throw new BackupException("invalid backup command: it needs a target, and volumes with snapshots");
         }
 
-        var item = command.Items[0];
         return command.Verb switch
         {
             Verb.Backup => _backups.RunAsync(
                 "", () => _uploader.RunAsync(command, reply, exchange, cancellationToken), cancellationToken),
             Verb.Verify => VerifyAsync(command, reply, cancellationToken),
-            Verb.Load => _commands.LoadAsync(
-                command,
-                (read, stop) => RepositoryOf(command).DumpAsync(item.Snapshot.Id, BackupNames.DumpFile, read, stop),
-                cancellationToken),
             _ => throw new BackupException($"invalid backup command {command.Verb}"),
         };
     }
@@ -174,42 +164,6 @@ public sealed class BackupAgent : IAsyncDisposable
         else
         {
             await _downloader.VerifyAsync(command, RepositoryOf(command), cancellationToken);
-        }
-    }
-
-    // The staging volume outlives the reply, so it is held by a task of its own.
-    private async Task RestoreAsync(
-        BackupCommand command, BackupReply reply, NodeStream stream, CancellationToken cancellationToken)
-    {
-        var item = command.Items[0];
-        var downloaded = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var approved = new TaskCompletionSource<CopyIdentity>(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var restoring = _volumes.StageAsync(item.Volume, DownloadAndInstallAsync, ending.Token);
-        try
-        {
-            var identity = await AnswerAsync(
-                stream, reply, stop => downloaded.Task.UnlessAsync(restoring).WaitAsync(stop), cancellationToken);
-            if (reply.Error.Length == 0)
-            {
-                approved.SetResult(identity);
-                await restoring;
-            }
-        }
-        finally
-        {
-            await ending.CancelAsync();
-            await Task.WhenAny(restoring);
-        }
-
-        async Task DownloadAndInstallAsync(string directory, CancellationToken stop)
-        {
-            var staged = await _downloader.DownloadAsync(item, RepositoryOf(command), command.Force, directory, stop);
-            downloaded.SetResult();
-            var identity = await approved.Task.WaitAsync(stop);
-            var adapter = new InstallAdapter(_volumes);
-            await adapter.SwapInAsync(item.Volume, staged, command.Force, command.Labels, identity, stop);
-            await stream.SendAsync(new Empty(), stop);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Agent.Linux;
 using SwarmOrleans.Contracts;
@@ -7,12 +8,12 @@ namespace SwarmOrleans.Agent.Exec;
 
 /// <summary>A session's process next to a process task. It leads its own process group.</summary>
 internal sealed class ProcessChannel(
-    ChildProcess process, PseudoTerminal? terminal, ExecRecords records, TimeProvider time) : IExecChannel
+    Process process, PseudoTerminal? terminal, ExecRecords records, TimeProvider time) : IExecChannel
 {
     // A background process can keep the output open after the command has exited.
     private static readonly TimeSpan OutputTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly Stream _input = process.Input;
+    private readonly Stream _input = process.StandardInput.BaseStream;
 
     public bool IsDirectory { get; init; }
 
@@ -21,8 +22,8 @@ internal sealed class ProcessChannel(
         var exit = process.WaitForExitAsync(cancellationToken);
         var timeout = exit.ContinueWith(_ => time.DelayAsync(OutputTimeout, cancellationToken), TaskScheduler.Default).Unwrap();
         await Task.WhenAll(
-            CopyAsync(process.Error.BaseStream.ReadAsync, stderr),
-            CopyAsync(terminal is null ? process.Output.BaseStream.ReadAsync : terminal.ReadAsync, stdout),
+            CopyAsync(process.StandardError.BaseStream.ReadAsync, stderr),
+            CopyAsync(terminal is null ? process.StandardOutput.BaseStream.ReadAsync : terminal.ReadAsync, stdout),
             exit);
         return process.ExitCode;
 
@@ -48,13 +49,14 @@ internal sealed class ProcessChannel(
         return Task.CompletedTask;
     }
 
-    public async Task SignalAsync(int signal, CancellationToken cancellationToken)
+    public Task SignalAsync(int signal, CancellationToken cancellationToken)
     {
-        // The group exists only once setsid has run.
-        for (var attempt = 0; attempt < 100 && !process.HasExited && !UnixSignals.SendToGroup(process.Id, signal); attempt++)
+        if (!process.HasExited)
         {
-            await time.DelayAsync(TimeSpan.FromMilliseconds(10), cancellationToken);
+            UnixSignals.SendToGroup(process.Id, signal);
         }
+
+        return Task.CompletedTask;
     }
 
     public async ValueTask DisposeAsync()
@@ -66,6 +68,6 @@ internal sealed class ProcessChannel(
         }
 
         terminal?.Dispose();
-        process.Dispose();
+        process.DisposeWithPipes();
     }
 }

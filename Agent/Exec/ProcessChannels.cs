@@ -1,18 +1,18 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using System.Net.Sockets;
 using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Agent.Exec;
 
 /// <summary>Opens sessions for a process task: on the host, with the task's user, environment and limits.</summary>
 /// <param name="task">The task's spec.</param>
-/// <param name="prepare">Builds the <c>setsid</c> command for a spec, after the given arguments.</param>
+/// <param name="prepare">Builds the detached command for a spec, after the given arguments.</param>
 /// <param name="records">The task's session processes.</param>
 /// <param name="time">Clock.</param>
 internal sealed class ProcessChannels(
-    ContainerSpec task, Func<ContainerSpec, string[], ProcessSpec> prepare, ExecRecords records, TimeProvider time)
+    ContainerSpec task, Func<ContainerSpec, string[], ProcessStartInfo> prepare, ExecRecords records, TimeProvider time)
 {
     // The arguments are those of ShimScript, with a terminal in place of the directory. A session leader that opens a terminal gets it as its controlling one.
     private const string Script = """
@@ -58,8 +58,10 @@ internal sealed class ProcessChannels(
         try
         {
             var start = prepare(spec, ["/bin/sh", "-c", Script, "exec", terminal?.Path ?? ""]);
-            start.Pipes = Pipes.All;
-            var process = ChildProcess.Start(start);
+            start.RedirectStandardInput = true;
+            start.RedirectStandardOutput = true;
+            start.RedirectStandardError = true;
+            var process = Process.Start(start)!;
             records.Add(process.Id);
             var channel = new ProcessChannel(process, terminal, records, time) { IsDirectory = isDirectory };
             if (!exec.Stdin)

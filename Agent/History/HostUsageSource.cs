@@ -11,7 +11,6 @@ public sealed class HostUsageSource(IExecutor executor, TimeProvider time) : IUs
     /// <inheritdoc />
     public async Task<IReadOnlyDictionary<string, TaskCounters>> ReadAsync(IReadOnlyList<ContainerStatus> containers, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(containers);
         using var timeout = new CancellationTokenSource(UsageSampling.Period, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         var sessions = new Lazy<Dictionary<long, TaskCounters>>(_kernel.OfSessions);

@@ -26,7 +26,6 @@ public sealed class UsageSampler(IUsageSource source, TimeProvider time)
     /// <summary>Adds requests that the node's proxy has served to the next report.</summary>
     public void Add(IEnumerable<RequestCounts> requests)
     {
-        ArgumentNullException.ThrowIfNull(requests);
         lock (_requests)
         {
             foreach (var counts in requests)
@@ -88,10 +87,6 @@ public sealed class UsageSampler(IUsageSource source, TimeProvider time)
             try
             {
                 await client.ReportUsageAsync(report, cancellationToken: cancellationToken);
-            }
-            catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented)
-            {
-                await Task.Delay(Timeout.InfiniteTimeSpan, time, cancellationToken);
             }
             catch (RpcException)
             {

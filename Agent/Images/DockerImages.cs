@@ -12,11 +12,8 @@ namespace SwarmOrleans.Agent.Images;
 /// <param name="directory">Is needed only to measure the disk.</param>
 internal sealed class DockerImages(DockerClient client, ImageDirectory? directory = null) : IEngineImages
 {
-    public Task<string> FindDirectoryAsync(CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(directory);
-        return directory.FindAsync(cancellationToken);
-    }
+    public Task<string> FindDirectoryAsync(CancellationToken cancellationToken) =>
+        directory!.FindAsync(cancellationToken);
 
     public async Task<IReadOnlyList<string>> ListBuiltAsync(CancellationToken cancellationToken)
     {

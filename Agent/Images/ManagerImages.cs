@@ -32,7 +32,6 @@ public sealed class ManagerImages(Func<IEnumerable<IManagerLink>> managers, Time
     /// <inheritdoc />
     public Task ReadAsync(ReadBlobRequest request, Func<ReadOnlyMemory<byte>, Task> write, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         var offset = request.Offset;
         return AskAsync(
             async client =>

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Agent.Linux;
@@ -6,17 +7,22 @@ namespace SwarmOrleans.Agent.Linux;
 /// <summary>A child process with piped input and output. Disposing it kills it and waits for its exit.</summary>
 internal sealed class ToolProcess : IAsyncDisposable
 {
-    private readonly ChildProcess _process;
+    private readonly Process _process;
 
     /// <exception cref="IOException">The program cannot be started.</exception>
     public ToolProcess(string program, IEnumerable<string> arguments, bool stopsAtWarning)
     {
-        var start = new ProcessSpec(program, arguments) { Pipes = Pipes.All };
+        var start = new ProcessStartInfo(program, arguments)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         start.Environment["LC_ALL"] = "C";
         start.Environment.Remove("TAR_OPTIONS");
         try
         {
-            _process = ChildProcess.Start(start);
+            _process = Process.Start(start)!;
         }
         catch (Win32Exception e)
         {
@@ -26,9 +32,9 @@ internal sealed class ToolProcess : IAsyncDisposable
         Exit = WatchAsync(stopsAtWarning);
     }
 
-    public Stream Input => _process.Input;
+    public Stream Input => _process.StandardInput.BaseStream;
 
-    public StreamReader Output => _process.Output;
+    public StreamReader Output => _process.StandardOutput;
 
     /// <summary>The exit status, and the first line of standard error if there is one.</summary>
     public Task<(int Status, string? Error)> Exit { get; }
@@ -44,12 +50,12 @@ internal sealed class ToolProcess : IAsyncDisposable
     {
         _process.Kill();
         await Exit;
-        _process.Dispose();
+        _process.DisposeWithPipes();
     }
 
     private async Task<(int, string?)> WatchAsync(bool stopsAtWarning)
     {
-        var errors = _process.Error;
+        var errors = _process.StandardError;
         var first = await errors.ReadLineAsync();
         if (first is not null && stopsAtWarning)
         {

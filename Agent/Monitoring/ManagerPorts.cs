@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Agent.Monitoring;
 
@@ -29,7 +28,7 @@ internal static class ManagerPorts
             var colon = manager.Addr.LastIndexOf(':');
             var server = new DnsEndPoint(manager.Addr[..colon].Trim('[', ']'), HostPort(manager.Addr[(colon + 1)..]));
             var begin = time.GetTimestamp();
-            using var socket = await TcpConnector.ConnectAsync(server, timeout.Token);
+            using var socket = await ParallelConnect.ConnectAsync(server, timeout.Token);
             path.RoundTrip = Duration.FromTimeSpan(time.GetElapsedTime(begin));
             return (path, ((IPEndPoint)socket.LocalEndPoint!).Address);
         }

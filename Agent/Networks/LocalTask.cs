@@ -10,9 +10,6 @@ internal sealed record LocalTask(SwarmTask Source, IReadOnlyList<(LocalNetwork N
 {
     public string Id => Source.Id;
 
-    /// <summary>It has no external access: every network that its service names is internal.</summary>
-    public bool IsInternalOnly => Attachments.Any(a => !a.Network.IsIngress) && Attachments.All(a => a.Network.IsIngress || a.Network.IsInternal);
-
     public bool NeedsEncryption => Attachments.Any(a => a.Network.IsEncrypted);
 
     /// <summary>Null for a task without overlay networks.</summary>

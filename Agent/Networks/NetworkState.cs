@@ -25,7 +25,6 @@ internal sealed class NetworkState
 
     // The tasks that were stopping while their node was down.
     private readonly HashSet<string> _fenced = [];
-    private int _nodesWithoutFencing;
 
     // Null if anything may have changed.
     private ChangedIds? _changed;
@@ -38,9 +37,6 @@ internal sealed class NetworkState
     public IReadOnlyDictionary<string, NetworkService> Services => _services;
 
     public IReadOnlyDictionary<string, NetworkTask> Tasks => _tasks;
-
-    /// <summary>False while a node of an earlier release could start a successor without asking the others.</summary>
-    public bool AllFenceLostTasks => _nodesWithoutFencing == 0;
 
     /// <summary>Applies one message of the assignment stream. True if anything may have changed.</summary>
     public bool Apply(AssignmentsMessage message)
@@ -55,7 +51,6 @@ internal sealed class NetworkState
             _tasksByNode.Clear();
             _tasksByService.Clear();
             _serving.Clear();
-            _nodesWithoutFencing = 0;
             _changed = null;
         }
 
@@ -278,7 +273,6 @@ internal sealed class NetworkState
         }
 
         CountServingTasks(id, -1);
-        CountFencing(_nodes.GetValueOrDefault(id), node);
         Set(_nodes, id, node);
         NodesVersion++;
         CountServingTasks(id, 1);
@@ -339,17 +333,6 @@ internal sealed class NetworkState
 
         _fenced.Add(id);
         return task.IsFenced ? task : new NetworkTask(task) { IsFenced = true };
-    }
-
-    private void CountFencing(NetworkNode? old, NetworkNode? node)
-    {
-        var before = AllFenceLostTasks;
-        _nodesWithoutFencing -= old is { IsDown: false, FencesLostTasks: false } ? 1 : 0;
-        _nodesWithoutFencing += node is { IsDown: false, FencesLostTasks: false } ? 1 : 0;
-        if (before != AllFenceLostTasks)
-        {
-            _changed = null;
-        }
     }
 
     private void CountServingTasks(string nodeId, int count)

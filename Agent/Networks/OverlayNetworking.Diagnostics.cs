@@ -15,15 +15,15 @@ public sealed partial class OverlayNetworking
     internal async Task DiagnoseAsync(NodeExamination report, ulong seed, CancellationToken cancellationToken)
     {
         report.OverlayProblem = Array.Find([_hostProblem, Volatile.Read(ref _last).Failure, _daemonProblem], (string p) => p.Length > 0) ?? "";
-        if (_router.Peers is not { } peers || _router.Applied?.Self is not { } self)
+        if (_router.Peers is null || _router.Applied?.Self is not { } self)
         {
             return;
         }
 
         var checks = _state.Read((state, tasks) => TaskProbe.Choose(state, tasks, _processes.ToArray().ToDictionary(), seed)).ConvertAll(probe => probe.RunAsync(Time));
-        report.Links.AddRange(await MeasureLinksAsync(peers, self, seed, cancellationToken));
-        (report.CarriesNetworks, report.UsesMacvlan) = (true, self.IsMacvlan);
-        report.LacksOutboundNat = !self.IsMacvlan && await LacksOutboundNatAsync(self, cancellationToken);
+        report.Links.AddRange(await MeasureLinksAsync(self, seed, cancellationToken));
+        report.CarriesNetworks = true;
+        report.LacksOutboundNat = await LacksOutboundNatAsync(self, cancellationToken);
 
         // A task that has ended meanwhile proves nothing.
         report.TaskChecks.AddRange((await Task.WhenAll(checks)).Where(check => HasTask(check.TaskId)));
@@ -46,7 +46,7 @@ public sealed partial class OverlayNetworking
 
     // The suspected links, and a sample of the others.
     private async Task<Way[]> MeasureLinksAsync(
-        PeerProtocols peers, RouterSelf self, ulong seed, CancellationToken cancellationToken)
+        RouterSelf self, ulong seed, CancellationToken cancellationToken)
     {
         var others = _state.Read((state, _) =>
             state.Nodes.Values.Where(n => !n.IsDown && n.Id != _options.NodeId).ToDictionary(n => n.Number));
@@ -61,9 +61,8 @@ public sealed partial class OverlayNetworking
         {
             var isTunnel = link.IsEncrypted || self.SendsEncrypted;
             var path = new Way { NodeId = link.NodeId, Addr = link.Endpoint, IsEncrypted = isTunnel };
-            var probe = others[link.Number].AnswersProbes ? echoes : peers.Links;
             var mtu = isTunnel ? self.TunnelMtu : self.Mtu;
-            await probe.MeasureAsync(link.Hop, mtu, path, cancellationToken);
+            await echoes.MeasureAsync(link.Hop, mtu, path, cancellationToken);
             if (path.Problem.Length > 0 && _paths?.StateOf(link.Number, isTunnel)?.Explain() is { } why)
             {
                 path.PathCause = why.Cause;

@@ -43,9 +43,7 @@ public sealed partial class OverlayNetworking
         {
             Address = _options.Address,
             Port = _options.Port > 0 ? _options.Port : DefaultPort,
-
-            // An unconverted node keeps the port that its running tasks use.
-            UsesClusterPort = _options.Port == 0 && Macvlan is null,
+            UsesClusterPort = _options.Port == 0,
             TakesGuests = true,
             EncryptionKey = _key,
             PathKey = _pathKey,

@@ -38,7 +38,7 @@ public sealed partial class OverlayNetworking
         }
 
         // That file is on tmpfs.
-        var isFirstStartSinceBoot = Macvlan is null && !File.Exists(HostNames.ConfigFile);
+        var isFirstStartSinceBoot = !File.Exists(HostNames.ConfigFile);
         if (isFirstStartSinceBoot)
         {
             _state.ChangeWithdrawal(withdrawal => withdrawal.NoteBoot(running));
@@ -86,7 +86,9 @@ public sealed partial class OverlayNetworking
         }
 
         var task = _state.Find(taskId);
-        var daemon = Macvlan is not null || task?.Attachments.Any(a => !a.Network.IsIngress) == true ? Daemon.EnsureAsync() : Task.CompletedTask;
+        var daemon = task?.Attachments.Any(a => !a.Network.IsIngress) == true
+            ? Daemon.EnsureAsync()
+            : Task.CompletedTask;
         if (await AppliedAsync(cancellationToken) is { Length: > 0 } failure)
         {
             throw new TaskException($"cannot configure the node's router: {failure}", isTemporary: true);

@@ -36,7 +36,6 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
     /// <summary>Loads the last known state. Nothing on the host changes before <see cref="OfferAsync"/>.</summary>
     public OverlayNetworking(OverlayOptions options)
     {
-        ArgumentNullException.ThrowIfNull(options);
         (_options, Files) = (options, new NetworkFiles(options.StateDirectory));
         _state = new OverlayState(options.NodeId, _changed.Set) { NodesChanged = _pathsWake.Set };
         _storage = new OverlayStorage(Files, HostNames.ConfigFile, _state.ToMessage, options.Logger);
@@ -48,7 +47,6 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         _monitor = new PeerMonitor(_state, Time, options.Logger);
         _fence = new LostTaskFence(_state, Time, options.Logger) { Ask = AskToDropAsync, Answers = AnswersAsync };
         Daemon = new DaemonSupervisor(new DaemonLauncher(Files, _shell), Time);
-        Macvlan = MacvlanDevices.Load(Files.MacvlanDevices);
         if (_storage.LoadSnapshot() is { } snapshot)
         {
             _state.Apply(NodePaths.Adopt(snapshot));
@@ -80,9 +78,6 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
 
     internal DaemonSupervisor Daemon { get; set; }
 
-    /// <summary>Null once the node uses the overlay driver.</summary>
-    internal MacvlanDevices? Macvlan { get; private set; }
-
     internal HostLink Link { get; private set; } = HostLink.Ethernet;
 
     /// <summary>Starts the network daemon if the engine may have overlay networks, which it cannot use or remove without the driver.</summary>
@@ -108,7 +103,6 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
     /// <summary>Applies one message of the assignment stream.</summary>
     public void Apply(AssignmentsMessage message)
     {
-        ArgumentNullException.ThrowIfNull(message);
         _state.Apply(message);
     }
 
@@ -137,16 +131,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         _hostLock?.Dispose();
     }
 
-    /// <summary>The engine's macvlan networks are gone: from now on the node uses the overlay driver.</summary>
-    internal void CompleteConversion()
-    {
-        Macvlan?.Delete();
-        Macvlan = null;
-        _state.Invalidate();
-        LogConverted(_options.Logger);
-    }
-
-    private static bool HasNetworks(NetworkFiles files) => File.Exists(files.BootConfig) || MacvlanDevices.AreListedIn(files.MacvlanDevices);
+    private static bool HasNetworks(NetworkFiles files) => File.Exists(files.BootConfig);
 
     private async Task StopAsync()
     {
@@ -249,7 +234,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
             Link = HostNetwork.LinkOf(self.Address, _state.ListPeers());
         }
 
-        if (_state.Plan(Link, Macvlan) is not { } plan)
+        if (_state.Plan(Link) is not { } plan)
         {
             return;
         }
@@ -258,8 +243,7 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
         await _router.ApplyAsync(plan.Router, plan.RouterChange, cancellationToken);
         _monitor.Follow(_router.Applied, plan.RouterChange);
         _inheritedPorts.Save();
-        _storage.Save(plan, _router.Epoch, Daemon.IsOfThisBuild);
-        Macvlan?.Save(_router.Applied);
+        _storage.Save(plan, Daemon.IsOfThisBuild);
         await ReportAvoidedAsync(plan.Avoided, cancellationToken);
         await (OnBackends?.Invoke(plan.Open, plan.Change?.OpenedOrClosed, cancellationToken) ?? Task.CompletedTask);
         await _router.Resets.Marked.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -310,9 +294,6 @@ public sealed partial class OverlayNetworking : IAsyncDisposable
 
     [LoggerMessage(6307, LogLevel.Error, "containers on overlay networks cannot start or resolve names: {Reason}")]
     private static partial void LogDaemonFailure(ILogger logger, string reason);
-
-    [LoggerMessage(6308, LogLevel.Information, "converted this node's overlay networks from macvlan to the overlay driver")]
-    private static partial void LogConverted(ILogger logger);
 
     // The result of applying one version of the state.
     private sealed record Attempt(long Version, string Failure)

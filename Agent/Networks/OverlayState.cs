@@ -117,8 +117,7 @@ internal sealed class OverlayState(string nodeId, Action changed)
 
     /// <summary>The next plan. Null while too little is known; the router then stays as it is.</summary>
     /// <param name="link">The host's link to the other nodes.</param>
-    /// <param name="macvlan">The devices of an unconverted node.</param>
-    public OverlayPlan? Plan(HostLink link, MacvlanDevices? macvlan = null) => Read((state, tasks) =>
+    public OverlayPlan? Plan(HostLink link) => Read((state, tasks) =>
     {
         if (!_isReceived || (tasks.Count > 0 && !state.Nodes.ContainsKey(nodeId)))
         {
@@ -127,12 +126,12 @@ internal sealed class OverlayState(string nodeId, Action changed)
 
         var ids = state.TakeChanges();
         var previous = _planner;
-        if (ids is not null && previous is not null && previous.CanFollow(ids, tasks, link, macvlan))
+        if (ids is not null && previous is not null && previous.CanFollow(ids, tasks, link))
         {
             return previous.Follow(ids, tasks, _version);
         }
 
-        _planner = new OverlayPlanner(state, tasks, nodeId, link, macvlan);
+        _planner = new OverlayPlanner(state, tasks, nodeId, link);
         return _planner.First(previous, _version);
     });
 

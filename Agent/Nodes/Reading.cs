@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Disks;
+using SwarmOrleans.Utilities.Texts;
 using Type = SwarmOrleans.Contracts.NodeCondition.Types.Type;
 
 namespace SwarmOrleans.Agent.Nodes;
@@ -82,8 +83,6 @@ internal sealed record Reading(Type Type, string Subject, string Name, long Free
             return FormattableString.Invariant($"{value}");
         }
 
-        return value < GiB
-            ? FormattableString.Invariant($"{(double)value / MiB:0.#} MiB")
-            : FormattableString.Invariant($"{(double)value / GiB:0.#} GiB");
+        return ByteSize.Format(value);
     }
 }

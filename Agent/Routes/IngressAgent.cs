@@ -42,7 +42,6 @@ public sealed partial class IngressAgent : IAsyncDisposable
     /// <summary>Applies one message of the assignment stream.</summary>
     public void Apply(AssignmentsMessage message)
     {
-        ArgumentNullException.ThrowIfNull(message);
         if (_config.Apply(message))
         {
             _changed.Set();
@@ -60,7 +59,6 @@ public sealed partial class IngressAgent : IAsyncDisposable
     /// <summary>Waits until new requests avoid these tasks, or until a timeout.</summary>
     public Task SetAvoidedTasksAsync(AvoidedTasks avoided, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(avoided);
         return _config.SetAvoided(avoided) ? NextRoundAsync(SyncTimeout, cancellationToken) : Task.CompletedTask;
     }
 
@@ -70,12 +68,11 @@ public sealed partial class IngressAgent : IAsyncDisposable
     /// <summary>Serves <see cref="ProxyProtocol.StatusStream"/>.</summary>
     public async Task ServeStatusAsync(NodeStream stream, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(stream);
         await NextRoundAsync(StatusTimeout, cancellationToken);
         await stream.SendAsync(_status, cancellationToken);
     }
 
-    /// <summary>Serves the stream of <see cref="NodeCapabilities.RequestVerdicts"/>.</summary>
+    /// <summary>Serves the stream <see cref="StreamNames.Requests"/>.</summary>
     public Task ServeRequestsAsync(NodeStream stream, CancellationToken cancellationToken) =>
         _queries.ServeAsync(stream, cancellationToken);
 

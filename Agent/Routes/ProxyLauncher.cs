@@ -1,8 +1,8 @@
+using System.Diagnostics;
 using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Agent.Linux;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Agent.Routes;
 
@@ -13,7 +13,7 @@ internal sealed class ProxyLauncher(string stateDirectory, TimeProvider time)
     private const string UserName = "swarmd-proxy";
 
     // The proxy gets none of the agent's variables, which may hold credentials, except those of the runtime.
-    private const string Detach = """exec setsid "$@" </dev/null >>"$0" 2>&1""", RuntimePrefix = "DOTNET_";
+    private const string RuntimePrefix = "DOTNET_";
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
@@ -33,12 +33,12 @@ internal sealed class ProxyLauncher(string stateDirectory, TimeProvider time)
     {
         var log = Path.ChangeExtension(ProxyProtocol.PidFileIn(stateDirectory), "log");
         string[] ids = User() is { } user ? [$"{user.User}", $"{user.Group}"] : [];
-        string[] arguments = ["-c", Detach, log, .. _program, ProxyProtocol.Command, stateDirectory, .. ids];
-        var start = new ProcessSpec("/bin/sh", arguments) { WorkingDirectory = "/" };
+        var start = new ProcessStartInfo(
+            _program[0], [.. _program[1..], ProxyProtocol.Command, stateDirectory, .. ids]);
         start.Environment.Keys.Where(k => k is not ("PATH" or "HOME") && !k.StartsWith(RuntimePrefix, StringComparison.Ordinal)).ToList().ForEach(k => start.Environment.Remove(k));
         Variables.ToList().ForEach(v => start.Environment.TryAdd(v.Key, v.Value));
         File.Delete(ProxyProtocol.SocketIn(stateDirectory));
-        using var process = ChildProcess.Start(start);
+        using var process = DetachedProcess.Start(start, log);
         var begin = time.GetTimestamp();
         while (!process.HasExited && time.GetElapsedTime(begin) < StartTimeout)
         {

@@ -42,8 +42,6 @@ public sealed class GrpcDispatcherClient(CallInvoker invoker) : IDispatcherClien
     /// <inheritdoc />
     public async Task<HeartbeatResponse> HeartbeatAsync(HeartbeatRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
-
         // Noted each time: who begins to look is told at once what was used since the last heartbeat.
         var usage = _machine.Look();
         request.Usage = _isWatched ? usage : null;

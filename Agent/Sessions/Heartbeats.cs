@@ -37,7 +37,7 @@ internal sealed class Heartbeats(
     /// <exception cref="TimeoutException">The manager has not answered.</exception>
     public async Task RunAsync(IDispatcherClient dispatcher, string sessionId, CancellationToken cancellationToken)
     {
-        // The manager of this session may be of an earlier release, and a report from before the outage is outdated.
+        // The manager of this session may ask for another period, and a report from before the outage is outdated.
         _carriesReports = false;
         _report = null;
         var timeout = MaxTimeout;

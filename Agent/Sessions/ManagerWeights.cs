@@ -50,7 +50,6 @@ public sealed class ManagerWeights
     /// <param name="except">One to leave out.</param>
     public string? Pick(Random random, string? except = null)
     {
-        ArgumentNullException.ThrowIfNull(random);
         var candidates = _known.Where(k => k.Key != except).Select(k => (Address: k.Key, Chance: Math.Max(k.Value.Weight, 0) + Least)).ToList();
         var point = random.NextDouble() * candidates.Sum(c => c.Chance);
         foreach (var (address, chance) in candidates)

@@ -69,10 +69,7 @@ public sealed partial class SwarmAgent
         }
 
         description.TlsInfo = options.TlsInfo?.Invoke() ?? description.TlsInfo;
-        description.Capabilities.Clear();
-        description.Capabilities.AddRange(NodeCapabilities.All
-            .Where(c => !options.DisablesExec || c != NodeCapabilities.ExecEnabled)
-            .Select(c => c.Name));
+        ProtocolLevels.Advertise(description, allowsExec: !options.DisablesExec);
         options.OnDescription?.Invoke(description);
         return description;
     }

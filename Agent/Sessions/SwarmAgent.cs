@@ -56,7 +56,6 @@ public sealed partial class SwarmAgent(AgentOptions options)
     /// <exception cref="NodeRemovedException">The node was removed; its tasks have been stopped.</exception>
     public async Task RunAsync(Func<bool> stopTasks, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(stopTasks);
         if (Interlocked.Exchange(ref _hasRun, true))
         {
             throw new InvalidOperationException("the agent was already started");
@@ -90,7 +89,7 @@ public sealed partial class SwarmAgent(AgentOptions options)
             FindReplacedSources = (id, stop) => new ReplacedBinds(HostSources.Local, "/proc")
                 .FindSourcesAsync(worker.ServiceTasks(), id, options.TimeProvider, stop),
         };
-        options.StreamHandlers[NodeCapabilities.LiveTasks.Name] = inspections.ServeAsync;
+        options.StreamHandlers[StreamNames.LiveTask] = inspections.ServeAsync;
         if (!options.DisablesExec)
         {
             options.StreamHandlers[ExecSession.Protocol] = (stream, stop) =>

@@ -22,7 +22,6 @@ public sealed class GrpcLogClient(CallInvoker invoker) : ILogClient
     /// <inheritdoc />
     public async Task PublishAsync(IAsyncEnumerable<PublishLogsMessage> messages, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(messages);
         using var call = _client.PublishLogs(cancellationToken: cancellationToken);
         await foreach (var message in messages.WithCancellation(cancellationToken))
         {

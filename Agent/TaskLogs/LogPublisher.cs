@@ -17,10 +17,9 @@ internal sealed class LogPublisher(INodeTasks worker, TimeProvider time)
         var running = new Dictionary<string, (CancellationTokenSource Stop, Task Work)>();
         try
         {
-            if (client is null || !await ListenAsync(client, running, cancellationToken))
-            {
-                await new TaskCompletionSource().Task.OrCancelledAsync(cancellationToken);
-            }
+            await (client is null
+                ? new TaskCompletionSource().Task.OrCancelledAsync(cancellationToken)
+                : ListenAsync(client, running, cancellationToken));
         }
         finally
         {
@@ -35,36 +34,27 @@ internal sealed class LogPublisher(INodeTasks worker, TimeProvider time)
         throw new IOException("the manager closed the log subscription stream");
     }
 
-    private async Task<bool> ListenAsync(
+    private async Task ListenAsync(
         ILogClient client, Dictionary<string, (CancellationTokenSource Stop, Task Work)> running, CancellationToken cancellationToken)
     {
-        try
+        await foreach (var subscription in client.ListenAsync(cancellationToken))
         {
-            await foreach (var subscription in client.ListenAsync(cancellationToken))
+            foreach (var (id, done) in running.Where(r => r.Value.Work.IsCompleted).ToList())
             {
-                foreach (var (id, done) in running.Where(r => r.Value.Work.IsCompleted).ToList())
-                {
-                    running.Remove(id);
-                    done.Stop.Dispose();
-                }
-
-                if (subscription.Close)
-                {
-                    running.GetValueOrDefault(subscription.Id).Stop?.Cancel();
-                }
-                else if (!running.ContainsKey(subscription.Id))
-                {
-                    var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-                    var reading = new LogSubscription(subscription, worker, NodeId, time);
-                    running.Add(subscription.Id, (stop, reading.PublishAsync(client, stop.Token)));
-                }
+                running.Remove(id);
+                done.Stop.Dispose();
             }
 
-            return true;
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            return false;
+            if (subscription.Close)
+            {
+                running.GetValueOrDefault(subscription.Id).Stop?.Cancel();
+            }
+            else if (!running.ContainsKey(subscription.Id))
+            {
+                var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+                var reading = new LogSubscription(subscription, worker, NodeId, time);
+                running.Add(subscription.Id, (stop, reading.PublishAsync(client, stop.Token)));
+            }
         }
     }
 }

@@ -22,8 +22,6 @@ public static class LeftTasks
         TimeProvider time,
         CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(executor);
-        ArgumentNullException.ThrowIfNull(database);
         var count = database.Load().Count(task => task.Status is null or { State: <= TaskState.Running });
         var worker = new Worker(executor, database, new TaskInputs(new DependencySet(), filesDirectory, executor.DescribeAsync), time, new StatusReporter());
 

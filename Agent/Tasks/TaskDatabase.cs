@@ -60,7 +60,6 @@ public sealed class TaskDatabase : ITaskDatabase
     /// <inheritdoc />
     public void Save(IReadOnlyList<SwarmTask> tasks)
     {
-        ArgumentNullException.ThrowIfNull(tasks);
         lock (_lock)
         {
             RequireOpen();
@@ -78,7 +77,6 @@ public sealed class TaskDatabase : ITaskDatabase
     /// <inheritdoc />
     public void SaveStatus(string taskId, SwarmTaskStatus status)
     {
-        ArgumentNullException.ThrowIfNull(status);
         lock (_lock)
         {
             RequireOpen();

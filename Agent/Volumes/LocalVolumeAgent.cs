@@ -46,7 +46,7 @@ public sealed partial class LocalVolumeAgent : IDisposable
     public Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
     {
         var volumes = CreateAccess();
-        return volumes.Server.ServeAsync(stream, new InstallAdapter(volumes), cancellationToken);
+        return volumes.Server.ServeAsync(stream, cancellationToken);
     }
 
     /// <summary>Reports for the duration of one session.</summary>
@@ -86,10 +86,6 @@ public sealed partial class LocalVolumeAgent : IDisposable
                     {
                         interval = MinInterval;
                     }
-                    else if (response.AwaitsUpgrade)
-                    {
-                        interval = RetryInterval;
-                    }
                     else
                     {
                         last = (inventory, _time.GetTimestamp());
@@ -108,7 +104,7 @@ public sealed partial class LocalVolumeAgent : IDisposable
             }
             catch (Exception e) when (e is RpcException or TaskException && !cancellationToken.IsCancellationRequested)
             {
-                // Older managers, elections and engine restarts pass by themselves.
+                // Elections and engine restarts pass by themselves.
                 if (e is RpcException { StatusCode: StatusCode.InvalidArgument } or TaskException { IsTemporary: false } && e.Message != _lastError)
                 {
                     LogReportFailed(_lastError = e.Message);

@@ -13,7 +13,7 @@ internal sealed class VolumeAccess(IEngineVolumes engine, StagingArea staging, D
 
     public BindSites Binds { get; } = new(engine.ContainsAgentAsync);
 
-    public VolumeServer Server { get; } = new(engine, staging, disks, time);
+    public VolumeServer Server { get; } = new(engine, disks, time);
 
     /// <summary>Runs work in an empty staging volume, which is removed even if the work is cancelled.</summary>
     public Task StageAsync(string key, Func<string, CancellationToken, Task> work, CancellationToken cancellationToken)

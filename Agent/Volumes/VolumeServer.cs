@@ -6,11 +6,11 @@ using Verb = SwarmOrleans.Contracts.VolumeCommand.Types.Verb;
 namespace SwarmOrleans.Agent.Volumes;
 
 /// <summary>The agent's side of the volume protocol. It checks again what the manager has checked, because containers start without the swarm too.</summary>
-internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, DiskBudget disks, TimeProvider time)
+internal sealed class VolumeServer(IEngineVolumes engine, DiskBudget disks, TimeProvider time)
 {
     private static readonly TimeSpan SyncInterval = TimeSpan.FromMilliseconds(500);
 
-    public async Task ServeAsync(NodeStream stream, InstallAdapter adapter, CancellationToken cancellationToken)
+    public async Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
     {
         var command = await stream.ReceiveAsync<VolumeCommand>(cancellationToken);
         switch (command.Verb, command.Volumes.Where(LocalMounts.IsVolumeName).ToList())
@@ -20,10 +20,6 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, D
                 break;
             case (Verb.Export, [var name]):
                 await ExportAsync(name, command.Force, stream, cancellationToken);
-                break;
-            case (Verb.Import, [var name]):
-                await staging.RunAsync(
-                    name, (path, stop) => ImportAsync(name, command, path, stream, adapter, stop), cancellationToken);
                 break;
             case (Verb.Remove, [var name]):
                 await engine.RemoveAsync(name, cancellationToken);
@@ -82,25 +78,6 @@ internal sealed class VolumeServer(IEngineVolumes engine, StagingArea staging, D
 
         await (isLive ? Task.CompletedTask : RequireUnusedAsync(name, cancellationToken));
         await stream.SendAsync(summary, cancellationToken);
-    }
-
-    private async Task ImportAsync(
-        string name,
-        VolumeCommand command,
-        string staged,
-        NodeStream stream,
-        InstallAdapter adapter,
-        CancellationToken cancellationToken)
-    {
-        var summary = await ExtractAsync(staged, command.NeededBytes, stream, cancellationToken);
-
-        // A move notes that it may overwrite the volume once this reply arrives.
-        await FindReplaceableAsync(name, command.Force, cancellationToken);
-        await stream.SendAsync(summary, cancellationToken);
-
-        var identity = await stream.ReceiveAsync<CopyIdentity>(cancellationToken);
-        await adapter.SwapInAsync(name, staged, command.Force, command.Labels, identity, cancellationToken);
-        await stream.SendAsync(new Empty(), cancellationToken);
     }
 
     private async Task SupersedeAsync(string name, CopyIdentity mark, CancellationToken cancellationToken)

@@ -28,6 +28,7 @@ internal static class VersionCommand
                 return;
             }
 
+            globals.Manager.AcceptsOldManagers = true;
             var nodes = await ListAsync(globals, result, cancellationToken);
             if (globals.IsJson(result))
             {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Grpc.Core.Interceptors;
 using Grpc.Core;
 
 namespace SwarmOrleans.Cli.Contexts;
@@ -21,6 +22,9 @@ internal sealed class ManagerSelection(Func<string, CallInvoker>? connect)
 
     /// <summary>False for a command that is meant for the context's own endpoints only.</summary>
     public bool Follows { get; set; } = true;
+
+    /// <summary>True for the commands that also work with managers that are too old for all others.</summary>
+    public bool AcceptsOldManagers { get; set; }
 
     /// <summary>Null for a socket.</summary>
     public SwarmContext? ConnectedContext => _context;
@@ -70,7 +74,7 @@ internal sealed class ManagerSelection(Func<string, CallInvoker>? connect)
         var manager = _context is null
             ? ControlSocket.Connect(result.GetValue(Socket)!)
             : ControlSocket.Over(_context.CreateHandler(error, Follows), isTls: !_context.IsSsh);
-        _connected = (result, manager);
+        _connected = (result, AcceptsOldManagers ? manager : manager.Intercept(new ManagerVersionCheck(manager)));
         return _connected.Value.Manager;
     }
 

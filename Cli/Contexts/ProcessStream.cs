@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using SwarmOrleans.Utilities.Processes;
+using System.Diagnostics;
 
 namespace SwarmOrleans.Cli.Contexts;
 
@@ -7,7 +7,7 @@ namespace SwarmOrleans.Cli.Contexts;
 internal sealed class ProcessStream : Stream
 {
     private readonly string _program;
-    private readonly ChildProcess _process;
+    private readonly Process _process;
     private readonly Task<string> _errors;
 
     public ProcessStream(string program, string[] arguments)
@@ -16,19 +16,21 @@ internal sealed class ProcessStream : Stream
 
         // Ctrl-C goes to the whole process group, and the connection has to stay up to pass it on.
         var start = OperatingSystem.IsWindows()
-            ? new ProcessSpec(program, arguments)
-            : new ProcessSpec("/bin/sh", ["-c", "trap '' INT QUIT; exec \"$@\"", "sh", program, .. arguments]);
-        start.Pipes = Pipes.All;
+            ? new ProcessStartInfo(program, arguments)
+            : new ProcessStartInfo("/bin/sh", ["-c", "trap '' INT QUIT; exec \"$@\"", "sh", program, .. arguments]);
+        start.RedirectStandardInput = true;
+        start.RedirectStandardOutput = true;
+        start.RedirectStandardError = true;
         try
         {
-            _process = ChildProcess.Start(start);
+            _process = Process.Start(start)!;
         }
         catch (Win32Exception e)
         {
             throw new IOException($"cannot run {program}: {e.Message}");
         }
 
-        _errors = _process.Error.ReadToEndAsync();
+        _errors = _process.StandardError.ReadToEndAsync();
     }
 
     public override bool CanRead => true;
@@ -44,15 +46,15 @@ internal sealed class ProcessStream : Stream
     public static ProcessStream Ssh(string[] arguments) => new("ssh", arguments);
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        await _process.Output.BaseStream.ReadAsync(buffer, cancellationToken) is var count
+        await _process.StandardOutput.BaseStream.ReadAsync(buffer, cancellationToken) is var count
             && (count > 0 || buffer.IsEmpty) ? count : throw await FailureAsync();
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         try
         {
-            await _process.Input.WriteAsync(buffer, cancellationToken);
-            await _process.Input.FlushAsync(cancellationToken);
+            await _process.StandardInput.BaseStream.WriteAsync(buffer, cancellationToken);
+            await _process.StandardInput.BaseStream.FlushAsync(cancellationToken);
         }
         catch (IOException)
         {

@@ -50,15 +50,7 @@ internal sealed class SshManager : ISshManager
     public async Task ConnectAsync(bool mayPrompt)
     {
         _options = mayPrompt ? [] : ["-o", "BatchMode=yes"];
-        try
-        {
-            await PingAsync();
-        }
-        catch (HttpRequestException e) when (IsDenied(e))
-        {
-            _arguments = SshUrl.ArgumentsOf(_url, usesSudo: true);
-            await PingAsync();
-        }
+        await PingAsync();
     }
 
     public async Task<ManagerProbe> ProbeAsync()
@@ -83,10 +75,6 @@ internal sealed class SshManager : ISshManager
 
     public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
         _invoker.SendAsync(request, cancellationToken);
-
-    // The words of a swarmctl before 0.4.0, which does not call sudo itself.
-    private static bool IsDenied(Exception error) =>
-        error.GetBaseException().Message.Contains("denied; the host must be a manager", StringComparison.Ordinal);
 
     // Any response proves the connection. Unlike a call, this request can be sent again.
     private async Task PingAsync()

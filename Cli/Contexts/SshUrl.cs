@@ -14,11 +14,8 @@ internal static class SshUrl
 
     /// <summary>The arguments of <c>ssh</c> that connect to the control socket.</summary>
     /// <exception cref="FormatException">The URL is invalid.</exception>
-    public static string[] ArgumentsOf(string url, bool usesSudo = false)
-    {
-        string[] program = usesSudo ? ["sudo", "-n", "swarmctl"] : ["swarmctl"];
-        return [.. LoginOf(url), .. program, .. Option(Parse(url), "--socket", "socket"), "context", "dial-stdio"];
-    }
+    public static string[] ArgumentsOf(string url) =>
+        [.. LoginOf(url), "swarmctl", .. Option(Parse(url), "--socket", "socket"), "context", "dial-stdio"];
 
     /// <summary>The arguments of <c>ssh</c> before the remote command.</summary>
     /// <exception cref="FormatException">The URL is invalid.</exception>

@@ -1,6 +1,5 @@
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Cli.Contexts;
 
@@ -24,10 +23,7 @@ internal sealed record SwarmContext(string Name, IReadOnlyList<string> Endpoints
             var followed = follows ? new FollowedManagers(this) : null;
             if (!IsSsh)
             {
-                var connector = new LoginConnector(Endpoints.Concat(followed?.Endpoints ?? []), Directory)
-                {
-                    Connect = TcpConnector.ConnectAsync,
-                };
+                var connector = new LoginConnector(Endpoints.Concat(followed?.Endpoints ?? []), Directory);
                 var left = connector.ExpiresAt - TimeProvider.System.GetUtcNow();
                 if (left > TimeSpan.Zero && left < WarningPeriod)
                 {

@@ -70,7 +70,7 @@ internal static class ShortNames
             var history = new SwarmHistory.SwarmHistoryClient(manager);
             return (await history.ListEventsAsync(query, cancellationToken: stop)).Events.Count > 0;
         }
-        catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented or StatusCode.PermissionDenied)
+        catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
         {
             return false;
         }

@@ -61,7 +61,7 @@ internal static class DoctorReport
         }
     }
 
-    // The advice and the findings, each with its whole line as the cause. An older manager's findings have no IDs.
+    // The advice and the findings, each with its whole line as the cause.
     private static IEnumerable<Problem> EntriesOf(Diagnosis diagnosis)
     {
         var found = diagnosis.Findings.SelectMany(finding => finding.ProblemIds).ToHashSet();
@@ -162,7 +162,6 @@ internal static class DoctorReport
     private static string Describe(Outcome outcome) => outcome switch
     {
         Outcome.Silent => "timed out",
-        Outcome.OlderVersion => "older version",
         Outcome.Engine => "Docker Engine",
         _ => "not checked",
     };

@@ -64,7 +64,6 @@ internal static class StatusReport
         return ProblemEntry.VerdictOn(response.Pending);
     }
 
-    // An older manager does not set the flag.
     public static bool IsStale(SwarmSummary? summary) => summary is { IsStale: true } or { Managers: > 0, Leader: "" };
 
     private static void WriteSummary(SwarmSummary summary, TextWriter output)

@@ -90,15 +90,6 @@ internal static class Text
             : span.TotalMinutes >= 1 ? $"{span.Minutes}m{seconds}" : seconds;
     }
 
-    /// <summary>A size as users write it: <c>512 MiB</c>.</summary>
-    public static string Size(long bytes) => bytes switch
-    {
-        < 1 << 10 => string.Create(CultureInfo.InvariantCulture, $"{bytes} bytes"),
-        < 1 << 20 => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1024.0:0.#} KiB"),
-        < 1 << 30 => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576.0:0.#} MiB"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1073741824.0:0.##} GiB"),
-    };
-
     public static string Time(Timestamp? time) => time?.ToDateTimeOffset().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture) ?? "";
 
     public static string Number(ulong number) => number.ToString(CultureInfo.InvariantCulture);

@@ -40,7 +40,7 @@ internal static class StackState
     private static async Task<IReadOnlyList<ServiceState>> ReadWithTasksAsync(
         CallInvoker invoker, IReadOnlyCollection<string> ids, CancellationToken cancellationToken)
     {
-        var assessments = await new AssessmentReader(invoker, TimeProvider.System).ReadAsync(ids, cancellationToken);
+        var assessments = await new AssessmentReader(invoker).ReadAsync(ids, cancellationToken);
         if (assessments.Count == 0)
         {
             return [];

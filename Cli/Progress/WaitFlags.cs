@@ -70,7 +70,7 @@ internal sealed class WaitFlags
 
         async Task<ServiceAssessment?> ReadAsync(CancellationToken stop)
         {
-            var reader = new AssessmentReader(globals.Connect(result), TimeProvider.System);
+            var reader = new AssessmentReader(globals.Connect(result));
             var states = await reader.ReadAsync([changed.Id], stop);
             return states.Count == 0 ? null : states[0];
         }

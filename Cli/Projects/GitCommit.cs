@@ -1,7 +1,7 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using System.Globalization;
 using System.Text;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Cli.Projects;
 
@@ -33,18 +33,24 @@ internal static class GitCommit
     public static async Task<string> RunAsync(
         string directory, string[] arguments, CancellationToken cancellationToken)
     {
-        var start = new ProcessSpec("git", ["-C", directory, .. arguments])
+        using var noInput = File.OpenNullHandle();
+        var start = new ProcessStartInfo("git", ["-C", directory, .. arguments])
         {
-            Pipes = Pipes.All,
-            OutputEncoding = Encoding.UTF8,
+            StandardInputHandle = noInput,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
         };
-        var options = new RunOptions { Timeout = Limit, Kill = KillScope.Child };
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(Limit);
         try
         {
-            var result = await ChildProcess.RunAsync(start, options, cancellationToken);
-            return result.ExitCode == 0 ? result.Output : "";
+            var result = await Process.RunAndCaptureTextAsync(start, limit.Token);
+            cancellationToken.ThrowIfCancellationRequested();
+            return result.ExitStatus.ExitCode == 0 ? result.StandardOutput : "";
         }
-        catch (Exception e) when (e is Win32Exception or TimeoutException)
+        catch (Exception e)
+            when (e is Win32Exception or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             return "";
         }

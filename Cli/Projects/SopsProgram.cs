@@ -1,6 +1,7 @@
 using System.ComponentModel;
+using System.Diagnostics;
+using System.Text;
 using SwarmOrleans.Compose.Variables;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Cli.Projects;
 
@@ -46,21 +47,28 @@ internal static class SopsProgram
 
     private static byte[] Run(string[] arguments)
     {
-        var start = new ProcessSpec(Find(), arguments) { Pipes = Pipes.Output | Pipes.Error };
-        var options = new RunOptions { Timeout = Limit, Kill = KillScope.Tree };
-        var result = ChildProcess.RunAsync(start, options, ReadAsync, CancellationToken.None).GetAwaiter().GetResult();
-        if (result.ExitCode != 0)
+        var start = new ProcessStartInfo(Find(), arguments)
         {
-            throw new IOException($"sops cannot decrypt the file (status {result.ExitCode}): {result.Error.Trim()}");
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using var sops = Process.Start(start)!;
+        try
+        {
+            var (output, errors) = sops.ReadAllBytes(Limit);
+            sops.WaitForExit();
+            if (sops.ExitCode != 0)
+            {
+                var cause = Encoding.UTF8.GetString(errors).Trim();
+                throw new IOException($"sops cannot decrypt the file (status {sops.ExitCode}): {cause}");
+            }
+
+            return output;
         }
-
-        return result.Output;
-    }
-
-    private static async Task<byte[]> ReadAsync(Stream output, CancellationToken cancellationToken)
-    {
-        using var bytes = new MemoryStream();
-        await output.CopyToAsync(bytes, cancellationToken);
-        return bytes.ToArray();
+        finally
+        {
+            // After a timeout, its key helpers must not stay either.
+            sops.Kill(entireProcessTree: true);
+        }
     }
 }

@@ -33,11 +33,6 @@ internal sealed class StoredVariableInput(GlobalOptions globals)
                 Priority = result.GetValue(Priority) is { } word ? Enum.Parse<VariablePriority>(word, true) : null,
             };
         }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            // A swarm with an older manager has none.
-            return local;
-        }
         catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
         {
             // This login cannot change the stack either.

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Disks;
 
@@ -20,19 +21,16 @@ public sealed class DiskFullException(DiskUse use, FileSystemUsage usage, long b
 
     private static string Describe(DiskUse use, FileSystemUsage usage, long bytes, long claimed)
     {
-        var reserve = Size(DiskLimits.ReserveOf(use, usage.TotalBytes));
-        var free = $"{Size(usage.FreeBytes)} of {Size(usage.TotalBytes)} are free";
+        var reserve = ByteSize.Format(DiskLimits.ReserveOf(use, usage.TotalBytes));
+        var free = $"{ByteSize.Format(usage.FreeBytes)} of {ByteSize.Format(usage.TotalBytes)} are free";
         if (claimed > 0)
         {
-            free += $", of which other operations need {Size(claimed)}";
+            free += $", of which other operations need {ByteSize.Format(claimed)}";
         }
 
-        var needs = bytes > 0 ? $"needs {Size(bytes)} more, and " : "";
+        var needs = bytes > 0 ? $"needs {ByteSize.Format(bytes)} more, and " : "";
         return use == DiskUse.ImageStore
             ? $"the manager's disk is too full: the image {needs}{reserve} are reserved for the Raft log; {free}"
             : $"not enough disk space: a copy of the volume {needs}must leave {reserve} free; {free}";
     }
-
-    private static string Size(long bytes) =>
-        FormattableString.Invariant($"{Math.Ceiling(bytes * 10.0 / (1 << 20)) / 10:0.#} MiB");
 }

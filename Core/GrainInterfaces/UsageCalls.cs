@@ -8,8 +8,6 @@ public static class UsageCalls
     /// <summary>Null if the silo is down, or the call fails or times out.</summary>
     public static async Task<T?> TryAsync<T>(this Func<IGrainFactory?> grains, Func<IGrainFactory, Task<T>> call, TimeProvider time)
     {
-        ArgumentNullException.ThrowIfNull(grains);
-        ArgumentNullException.ThrowIfNull(call);
         try
         {
             return grains() is { } factory ? await call(factory).WaitAsync(CallTimeout, time) : default;

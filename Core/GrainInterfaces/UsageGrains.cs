@@ -5,10 +5,6 @@ namespace SwarmOrleans.GrainInterfaces;
 /// <summary>The recent samples of a node and of its tasks. The key is the node's ID.</summary>
 public interface INodeUsageGrain : IGrainWithStringKey
 {
-    /// <summary>Records one report of the node's agent.</summary>
-    [AlwaysInterleave]
-    Task AddAsync(UsagePoint? host, TaskSample[] tasks);
-
     /// <summary>CPU and memory of the host, with the traffic and OOM kills of its tasks.</summary>
     [AlwaysInterleave]
     Task<UsageHistory> GetUsageAsync();

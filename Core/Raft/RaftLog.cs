@@ -33,7 +33,6 @@ public sealed class RaftLog : IConsensusLog
     private readonly LeadershipTracker _leadership;
     private readonly BarrierCoalescer _barrier;
     private readonly MemberChanges _changes;
-    private readonly PartsAgreement _parts;
     private readonly ReplicationTrigger _trigger;
     private readonly CommitNotice _notice;
     private readonly FailureDetector? _detector;
@@ -56,7 +55,6 @@ public sealed class RaftLog : IConsensusLog
         _notice = new CommitNotice(_trigger.Request, TimeProvider.System);
         _barrier = new BarrierCoalescer(new ReadIndex(_cluster, _wal).FindAsync);
         _changes = new MemberChanges(_cluster, _leadership, peers, () => _wal.AppliedIndex);
-        _parts = new PartsAgreement(() => Members, peers, options.Address.ToString(), TimeSpan.FromMilliseconds(options.ElectionTimeoutMs));
         _detector?.Attach(_cluster, wal, _leadership);
         _listener = options.Listener;
         _disk = new DiskStallMonitor(wal, _cluster, _listener, options.Paths.Probe, _logger)
@@ -123,7 +121,6 @@ public sealed class RaftLog : IConsensusLog
     /// <exception cref="LogCorruptException">A file fails its checks.</exception>
     public static async Task<RaftLog> StartAsync(RaftLogOptions options, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(options);
         Directory.CreateDirectory(options.Paths.Log);
         foreach (var file in Directory.EnumerateFiles(options.Directory).Where(f => Path.GetExtension(f) is ".tmp" or ".new"))
         {
@@ -189,11 +186,6 @@ public sealed class RaftLog : IConsensusLog
             throw new NotLeaderException($"this member is not the leader of term {term}");
         }
 
-        if (entry.Length > EntryParts.MaxLength)
-        {
-            _wal.SplitsEntries = await _parts.AskAsync(term, cancellationToken);
-        }
-
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(leading, cancellationToken);
         _notice.Appending();
         try
@@ -243,7 +235,6 @@ public sealed class RaftLog : IConsensusLog
     /// <inheritdoc />
     public Task AddMemberAsync(LogMember member, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(member);
         return _changes.AddAsync(member.Address, cancellationToken);
     }
 

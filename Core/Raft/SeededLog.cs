@@ -15,7 +15,6 @@ public static class SeededLog
     /// <summary>Makes the directory, with a snapshot of the state and this manager as the only member. Start the log with <see cref="RaftLogOptions.ForceNewGroup"/>.</summary>
     public static async Task CreateAsync(string directory, IPEndPoint self, ILogSnapshot state, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(state);
         var paths = new LogPaths(directory);
         Directory.CreateDirectory(paths.Log);
         var files = new SnapshotFiles(paths.Snapshots);

@@ -14,7 +14,6 @@ public static class BackupSeries
     /// <summary>The series of the state's repository, and a new one after all that it has.</summary>
     public static IReadOnlyList<long> Start(SnapshotList state, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(state);
         var times = Eligible(state.Complete, state.Series).Select(snapshot => snapshot.Time.Seconds);
         var last = times.Concat(state.Series).DefaultIfEmpty().Max();
         return [.. state.Series, Math.Max(now.ToUnixTimeSeconds(), last + 1)];
@@ -34,7 +33,6 @@ public static class BackupSeries
     /// <summary>restic's host for a snapshot.</summary>
     public static string HostOf(BackupSnapshot snapshot)
     {
-        ArgumentNullException.ThrowIfNull(snapshot);
         return snapshot.Series == 0
             ? snapshot.Owner
             : string.Create(CultureInfo.InvariantCulture, $"{snapshot.Owner}{Separator}{snapshot.Series}");

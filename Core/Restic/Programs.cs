@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using SwarmOrleans.Utilities.Processes;
+using System.Diagnostics;
 
 namespace SwarmOrleans.Restic;
 
@@ -15,11 +15,11 @@ internal static class Programs
     /// <summary>The output of a command that ends at once; null if it fails.</summary>
     public static async Task<string?> TryAsync(string[] words, CancellationToken cancellationToken)
     {
-        var info = new ProcessSpec(words[0], words.Skip(1)) { Pipes = Pipes.Output | Pipes.Error };
         try
         {
-            var result = await ChildProcess.RunAsync(info, cancellationToken);
-            return result.ExitCode == 0 ? result.Output : null;
+            var result = await Process.RunAndCaptureTextAsync(words[0], words[1..], cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
+            return result.ExitStatus.ExitCode == 0 ? result.StandardOutput : null;
         }
         catch (Win32Exception)
         {

@@ -1,6 +1,6 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Utilities.Processes;
 using SwarmOrleans.Utilities.Retries;
 
 namespace SwarmOrleans.Restic;
@@ -78,9 +78,9 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
     }
 
     // The kernel sends the parent-death signal when the thread that started the child ends, as pool threads do.
-    private static Task<ChildProcess> StartOnOwnThreadAsync(ProcessSpec info)
+    private static Task<Process> StartOnOwnThreadAsync(ProcessStartInfo info)
     {
-        var started = new TaskCompletionSource<ChildProcess>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var started = new TaskCompletionSource<Process>(TaskCreationOptions.RunContinuationsAsynchronously);
         new Thread(Run) { IsBackground = true, Name = "restic" }.Start();
         return started.Task;
 
@@ -88,7 +88,7 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
         {
             try
             {
-                var process = ChildProcess.Start(info);
+                var process = Process.Start(info)!;
                 var exit = process.WaitForExitAsync(CancellationToken.None);
                 started.SetResult(process);
                 exit.GetAwaiter().GetResult();
@@ -100,7 +100,7 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
         }
     }
 
-    private ProcessSpec StartInfoOf(List<string> words, ResticCommand command, SecretFiles files)
+    private ProcessStartInfo StartInfoOf(List<string> words, ResticCommand command, SecretFiles files)
     {
         if (Programs.Find("setpriv") is { } setpriv)
         {
@@ -123,10 +123,12 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
             words.AddRange(["--new-password-file", files.Add(command.NewPassword)]);
         }
 
-        var info = new ProcessSpec(words[0], words.Skip(1))
+        var info = new ProcessStartInfo(words[0], words.Skip(1))
         {
             WorkingDirectory = command.WorkingDirectory,
-            Pipes = Pipes.All,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
         SetEnvironment(info.Environment);
         if (command.Source is not null)

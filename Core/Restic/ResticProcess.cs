@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -6,15 +7,14 @@ using SwarmOrleans.Utilities.Processes;
 namespace SwarmOrleans.Restic;
 
 /// <summary>A running restic. It is ended when it is cancelled, disposed, or gets nowhere.</summary>
-internal sealed partial class ResticProcess : IAsyncDisposable
+internal sealed class ResticProcess : IAsyncDisposable
 {
-    private const int SigInt = 2;
     private const int MaxLineLength = 16 * 1024;
     private const long MinProgressBytes = 64 * 1024;
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(5);
 
-    private readonly ChildProcess _process;
+    private readonly Process _process;
     private readonly SecretFiles _files;
     private readonly CacheDirectory? _cache;
     private readonly TimeProvider _time;
@@ -25,7 +25,7 @@ internal sealed partial class ResticProcess : IAsyncDisposable
     private volatile bool _wasStopped;
 
     public ResticProcess(
-        ChildProcess process,
+        Process process,
         SecretFiles files,
         CacheDirectory? cache,
         ResticErrors errors,
@@ -40,8 +40,8 @@ internal sealed partial class ResticProcess : IAsyncDisposable
         _cancellationToken = cancellationToken;
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Errors = errors;
-        Input = process.Input;
-        Output = process.Output.BaseStream;
+        Input = process.StandardInput.BaseStream;
+        Output = process.StandardOutput.BaseStream;
         _exit = process.WaitForExitAsync(CancellationToken.None);
         Ended = Task.WhenAll(ReadErrorsAsync(), SuperviseAsync(stallLimit));
     }
@@ -63,7 +63,7 @@ internal sealed partial class ResticProcess : IAsyncDisposable
     }
 
     /// <summary>Reads its output to the end, which comes when it exits.</summary>
-    public Task<string> ReadOutputAsync() => _process.Output.ReadToEndAsync(CancellationToken.None);
+    public Task<string> ReadOutputAsync() => _process.StandardOutput.ReadToEndAsync(CancellationToken.None);
 
     /// <summary>Gives it no input, and returns its output once it has succeeded.</summary>
     public async Task<string> FinishAsync(bool mayFilesVanish = false)
@@ -92,21 +92,18 @@ internal sealed partial class ResticProcess : IAsyncDisposable
         // Its input stays open until it is gone: at the end of the input, it would save a snapshot.
         await _stop.CancelAsync();
         await Ended;
-        _process.Dispose();
+        _process.DisposeWithPipes();
         _files.Dispose();
         _cache?.Dispose();
         _stop.Dispose();
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int processId, int signal);
 
     private async Task ReadErrorsAsync()
     {
         var buffer = new char[4096];
         var line = new StringBuilder();
         int count;
-        while ((count = await _process.Error.ReadAsync(buffer, CancellationToken.None)) > 0)
+        while ((count = await _process.StandardError.ReadAsync(buffer, CancellationToken.None)) > 0)
         {
             foreach (var character in buffer.AsSpan(0, count))
             {
@@ -151,14 +148,10 @@ internal sealed partial class ResticProcess : IAsyncDisposable
     private async Task StopAsync()
     {
         _wasStopped = true;
-        if (!_process.HasExited)
-        {
-            _ = Kill(_process.Id, SigInt);
-        }
-
+        _process.Signal(PosixSignal.SIGINT);
         if (!await ExitsWithinAsync(StopGrace, CancellationToken.None))
         {
-            _process.Kill(KillScope.Tree);
+            _process.Kill(entireProcessTree: true);
             await _exit;
         }
     }

@@ -28,7 +28,6 @@ public sealed class ResticRepositories(TimeProvider time) : IRepositories
     /// <inheritdoc/>
     public IRepository Open(TargetAccess access, string name, string password)
     {
-        ArgumentNullException.ThrowIfNull(access);
         return new ResticRepository(new ResticLauncher(access, name, password, time), time);
     }
 

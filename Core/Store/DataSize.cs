@@ -15,9 +15,6 @@ public static class DataSize
     /// <summary>Bytes of new objects and tasks, and those that updates add if they are many. What is removed is not taken off.</summary>
     public static long AddedBy(StoreTransaction transaction, StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
-        ArgumentNullException.ThrowIfNull(view);
-
         // The history of releases is bounded, and must not keep a fix from being deployed.
         var own = transaction.Writes.Where(
             w => w.Kind is not (ObjectKind.Release or ObjectKind.ReleaseSpecs or ObjectKind.StackOrder));

@@ -9,15 +9,12 @@ public static class ImageIndex
     /// <summary>All images with that name.</summary>
     public static IReadOnlyCollection<StoredImage> ImagesNamed(this StoreView view, string name)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return view.ByIndex<StoredImage>(IndexName.HolderOfKey, StoreKeys.ImageName(name));
     }
 
     /// <summary>The image with the reference's digest, or else with its tag; null if there is none.</summary>
     public static StoredImage? FindImage(this StoreView view, SwarmImage reference)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(reference);
         return reference.Digest is not null ? view.Find<StoredImage>(reference.Id)
             : view.ByIndex<StoredImage>(IndexName.HolderOfKey, StoreKeys.ImageTag(reference.Name, reference.Tag ?? ImageReference.DefaultTag)).FirstOrDefault();
     }

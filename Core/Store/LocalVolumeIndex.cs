@@ -10,9 +10,6 @@ public readonly struct LocalVolumeIndex
 
     internal LocalVolumeIndex(StoreView view) => _view = view;
 
-    /// <summary>Whether the store has rows that managers without <see cref="NodeCapabilities.LocalVolumes"/> cannot read.</summary>
-    public bool HasRows => _view.Count<VolumeClaim>() + _view.Count<VolumeCopy>() + _view.Count<VolumeOperation>() > 0;
-
     /// <summary>Operations that are not done.</summary>
     public IReadOnlyCollection<VolumeOperation> ActiveOperations => _view.ByIndex<VolumeOperation>(IndexName.OperationActive, IndexKeys.All);
 

@@ -16,8 +16,6 @@ public static class NetworkKeys
     /// </summary>
     public static StoreTransaction Require(StoreTransaction transaction, Network network)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
-        ArgumentNullException.ThrowIfNull(network);
         var keys = SubnetsOf(network)
             .SelectMany(s => Blocks(s).Select(StoreKeys.SubnetItself).Append(StoreKeys.SubnetItself(s)).Append(StoreKeys.SubnetInside(s)))
             .Concat(VxlansOf(network));

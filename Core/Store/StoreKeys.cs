@@ -44,7 +44,6 @@ public static class StoreKeys
     /// <param name="address">With or without a prefix.</param>
     public static string Address(string networkId, string address)
     {
-        ArgumentNullException.ThrowIfNull(address);
         var slash = address.IndexOf('/', StringComparison.Ordinal);
         return $"address/{networkId}/{(slash < 0 ? address : address[..slash])}";
     }
@@ -72,7 +71,6 @@ public static class StoreKeys
     /// <summary>Held by every service whose rollout has not started and depends on the service with that name.</summary>
     public static string WaitsFor(string serviceName)
     {
-        ArgumentNullException.ThrowIfNull(serviceName);
         return $"waits-for/{serviceName.ToLowerInvariant()}";
     }
 

@@ -128,7 +128,6 @@ public sealed class StoreView
     /// <summary>A view that has only these of this view's objects, each of which is listed once.</summary>
     public StoreView Subset(IEnumerable<IStoreObject> items)
     {
-        ArgumentNullException.ThrowIfNull(items);
         var draft = TableSet.Empty.Edit();
         foreach (var item in items)
         {

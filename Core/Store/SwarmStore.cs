@@ -28,7 +28,6 @@ public sealed class SwarmStore : ISwarmStore, ILogConsumer, IAsyncDisposable
     /// <summary>An empty replica.</summary>
     public SwarmStore(SwarmStoreOptions options)
     {
-        ArgumentNullException.ThrowIfNull(options);
         _options = options;
         _cipher = new FrameCipher(options.Keyring);
         _pending = new PendingCommands(options);
@@ -81,7 +80,6 @@ public sealed class SwarmStore : ISwarmStore, ILogConsumer, IAsyncDisposable
     /// <returns>The keyring in use from now on.</returns>
     public Keyring ChangeKeyring(Func<Keyring, Keyring> change)
     {
-        ArgumentNullException.ThrowIfNull(change);
         return _cipher.Change(change);
     }
 
@@ -96,14 +94,12 @@ public sealed class SwarmStore : ISwarmStore, ILogConsumer, IAsyncDisposable
     /// <inheritdoc />
     public ValueTask<CommitResult> CommitAsync(StoreTransaction transaction, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
         return _committer.CommitAsync(transaction, cancellationToken);
     }
 
     /// <inheritdoc />
     public ValueTask<IReadOnlyList<CommitResult>> CommitAllAsync(IReadOnlyList<StoreTransaction> transactions, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(transactions);
         return _committer.CommitAllAsync(transactions, cancellationToken);
     }
 

@@ -15,7 +15,6 @@ public static class TransactionLimit
     /// <summary>What the user brings: a service's previous spec is the cluster's own copy, and may be of a time without a limit.</summary>
     public static long LengthOf(StoreTransaction transaction)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
         return transaction.Writes.Sum(w => w.Item is IMessage item and not ReleaseSpecs
             ? item.CalculateSize() - ((w.Item as Service)?.PreviousSpec?.CalculateSize() ?? 0L)
             : 0);

@@ -39,8 +39,6 @@ public static class EngineApiServer
     /// <param name="loggers">Logs.</param>
     public static WebApplication Build(EngineApiOptions options, CallInvoker manager, ILocalNode self, IMembership membership, ILoggerFactory loggers)
     {
-        ArgumentNullException.ThrowIfNull(options);
-        ArgumentNullException.ThrowIfNull(self);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
         builder.Services.AddRoutingCore();

@@ -27,7 +27,6 @@ public sealed partial class ConsoleCertificate
     /// <param name="readPem">Returns the certificate, its chain and its key.</param>
     public ConsoleCertificate(string source, Func<(string Chain, string Key)> readPem)
     {
-        ArgumentNullException.ThrowIfNull(readPem);
         _source = source;
         _readPem = readPem;
         _loaded = Load(readPem());

@@ -33,7 +33,6 @@ public static class WebConsole
     /// <param name="loggers">Logs.</param>
     public static WebApplication Build(WebConsoleOptions options, ISwarmStore store, CallInvoker manager, Func<IClusterClient?> grains, TimeProvider time, ILoggerFactory loggers)
     {
-        ArgumentNullException.ThrowIfNull(options);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
         builder.Services.AddLogging();

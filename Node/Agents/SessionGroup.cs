@@ -19,10 +19,15 @@ internal sealed class SessionGroup
     /// <summary>Empty if it is unknown.</summary>
     public string Id => _id;
 
+    /// <exception cref="IOException">The manager is too old: every later one names its group.</exception>
     public void Observe(SessionMessage message)
     {
-        // A manager of an earlier version names no group.
-        if (message.GroupId.Length > 0 && message.GroupId != _id)
+        if (message.GroupId.Length == 0)
+        {
+            throw new IOException($"the manager runs {OldVersions.Daemon}; {OldVersions.NodeRemedy}");
+        }
+
+        if (message.GroupId != _id)
         {
             _id = message.GroupId;
             _isSaved = false;

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.ComponentModel;
+using System.Diagnostics;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Daemon.Addressing;
 using SwarmOrleans.Daemon.Installation;
 using SwarmOrleans.Security;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Daemon.Joining;
 
@@ -125,8 +125,8 @@ internal static class JoinCommand
         var program = Systemctl.Find() ?? throw new IOException($"{failure}, since there is no systemctl; {advice}");
         try
         {
-            var start = new ProcessSpec(program, ["enable", "--now", "swarmd"]);
-            var systemctl = await ChildProcess.RunAsync(start, cancellationToken);
+            string[] arguments = ["enable", "--now", "swarmd"];
+            var systemctl = await Process.RunAsync(program, arguments, silent: false, cancellationToken);
             if (systemctl.ExitCode != 0)
             {
                 throw new IOException($"{failure}; {advice}");

@@ -1,8 +1,8 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Agent.History;
 using SwarmOrleans.Daemon.Installation;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Daemon.ShuttingDown;
 
@@ -22,20 +22,13 @@ internal static partial class MachineState
             return false;
         }
 
-        var start = new ProcessSpec(program, ["is-system-running"]) { Pipes = Pipes.Output | Pipes.Error };
+        using var limit = new CancellationTokenSource(Timeout, time);
         try
         {
-            using var systemctl = ChildProcess.Start(start);
-            try
-            {
-                return await systemctl.Output.ReadLineAsync().WaitAsync(Timeout, time) == "stopping";
-            }
-            finally
-            {
-                systemctl.Kill();
-            }
+            var result = await Process.RunAndCaptureTextAsync(program, ["is-system-running"], limit.Token);
+            return result.StandardOutput.Trim() == "stopping";
         }
-        catch (Exception e) when (e is Win32Exception or TimeoutException)
+        catch (Exception e) when (e is Win32Exception or OperationCanceledException)
         {
             LogUnknown(logger, e.Message);
             return false;

@@ -11,6 +11,8 @@ internal sealed class RoutedService
     public RoutedService(ProxyService spec, RoutedService? previous)
     {
         Spec = spec;
+
+        // A manager of 0.6.0 puts protected routes into FullRoutes, and refusals into Routes.
         Routes = spec.FullRoutes.Count > 0 ? spec.FullRoutes : spec.Routes;
         ResponseHeaders = [.. spec.ResponseHeaders];
         if (Routes.Any(route => route.IsAuthenticated))

@@ -15,7 +15,6 @@ public sealed class Authorization(SecurityConfig security, ISwarmStore store)
     /// <exception cref="RpcException">PermissionDenied: it may not. Unavailable: this manager cannot find out.</exception>
     public async ValueTask<PeerIdentity?> AdmitAsync(ServerCallContext context)
     {
-        ArgumentNullException.ThrowIfNull(context);
         var caller = CallerContext.Of(context, security);
         var isDemoted = IsDemoted(store.Current, caller) && !CallerContext.IsLocal(context);
         var refusal = RoleTable.Refuse(context.Method, caller, isDemoted);

@@ -20,8 +20,6 @@ public sealed class UserGuard(ISwarmStore store, AuditLog audit)
     /// <param name="handler">Answers the call.</param>
     public Task<T> RunAsync<T>(ServerCallContext context, PeerIdentity? node, object? request, Func<Task<T>> handler)
     {
-        ArgumentNullException.ThrowIfNull(context);
-        ArgumentNullException.ThrowIfNull(handler);
         var user = CallerContext.LoginOf(context) is { } login ? login.User() ?? Caller.Anonymous : CallerContext.UserOf(context);
         var isAudited = RpcOperations.IsAudited(context.Method) && !AuditRecords.IsDryRun(request);
         return !isAudited && (user is null || (user.Role != CallerRole.Deployer && user.May(RpcOperations.Of(context.Method))))

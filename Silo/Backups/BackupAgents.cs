@@ -13,15 +13,12 @@ internal delegate Task WhileStopped(Func<CancellationToken, Task> copy, Cancella
 /// <summary>The agents' part of backups. Failures are <see cref="NodeStreamException"/>s.</summary>
 internal interface IBackupAgents
 {
-    /// <summary>Runs a command other than RESTORE. The errors of single volumes are in the reply.</summary>
+    /// <summary>Runs a command. The errors of single volumes are in the reply.</summary>
     Task<BackupReply> RunAsync(string nodeId, BackupCommand command, CancellationToken cancellationToken);
 
     /// <summary>Runs a BACKUP in the mode STOP from a staged copy, unless the node lacks the room.</summary>
     Task<BackupReply> RunStagedAsync(
         string nodeId, BackupCommand command, WhileStopped whileStopped, CancellationToken cancellationToken);
-
-    /// <summary>Runs a RESTORE up to its installation.</summary>
-    Task<IStagedVolume> StageAsync(string nodeId, BackupCommand command, CancellationToken cancellationToken);
 }
 
 /// <summary>The manager's side of the backup protocol.</summary>
@@ -50,22 +47,6 @@ internal sealed class BackupAgents(INodeStreams streams) : IBackupAgents
         return reply;
     }
 
-    public async Task<IStagedVolume> StageAsync(
-        string nodeId, BackupCommand command, CancellationToken cancellationToken)
-    {
-        var stream = await streams.OpenAsync(nodeId, BackupNames.Protocol, cancellationToken);
-        try
-        {
-            await AskAsync(stream, command, cancellationToken);
-            return new Staged(stream);
-        }
-        catch
-        {
-            stream.Dispose();
-            throw;
-        }
-    }
-
     private static async Task EndAsync(NodeStream stream, CancellationToken cancellationToken)
     {
         try
@@ -78,7 +59,7 @@ internal sealed class BackupAgents(INodeStreams streams) : IBackupAgents
         }
     }
 
-    // An agent of an earlier release knows no series, and takes the owner as restic's host.
+    // An agent knows no series, and takes the owner as restic's host.
     private static Task<BackupReply> AskAsync(
         NodeStream stream, BackupCommand command, CancellationToken cancellationToken)
     {
@@ -103,16 +84,5 @@ internal sealed class BackupAgents(INodeStreams streams) : IBackupAgents
         }
 
         return reply;
-    }
-
-    private sealed class Staged(NodeStream stream) : IStagedVolume
-    {
-        public async Task InstallAsync(CopyIdentity? identity, CancellationToken cancellationToken)
-        {
-            await stream.SendAsync(identity ?? new CopyIdentity(), cancellationToken);
-            await stream.ReceiveAsync<Empty>(cancellationToken);
-        }
-
-        public void Dispose() => stream.Dispose();
     }
 }

@@ -126,7 +126,7 @@ internal sealed class BackupRunner(
         var view = store.Current;
         var command = BackupCommands.For(view, job, target.Settings, time.GetUtcNow());
         command.Access = target.Access;
-        command.CommandTimeout = BackupLimits.CommandTimeoutOf(job[0], view.Find<Node>(job[0].NodeId))?.ToDuration();
+        command.CommandTimeout = BackupLimits.CommandTimeoutOf(job[0])?.ToDuration();
         foreach (var (item, password) in command.Items.Zip(passwords))
         {
             item.Password = password;

@@ -2,6 +2,7 @@ using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Control.Calls;
+using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Restic;
 using SwarmOrleans.Silo.Images;
 using SwarmOrleans.Store;
@@ -53,11 +54,6 @@ internal sealed class BackupVerifier(
     public Task TryAsync(
         BackupTarget target, BackupUnit unit, BackupSnapshot snapshot, CancellationToken cancellationToken)
     {
-        if (!NodeCapabilities.BackupPresets.IsSupportedBy(store.Current.Find<Node>(unit.NodeId)))
-        {
-            throw UseCaseException.Precondition("its node does not support trial restores; upgrade its swarmd");
-        }
-
         var request = new VerifyBackupRequest { Load = true };
         return RunAsync(new Attempt(target, unit, snapshot, request, IsTrial: true), cancellationToken);
     }
@@ -209,7 +205,7 @@ internal sealed class BackupVerifier(
     {
         var (target, unit, snapshot, request, isTrial) = attempt;
         var nodeId = request.NodeId.Length > 0 ? request.NodeId : unit.NodeId;
-        BackupCommands.RequireAgent(store.Current, nodeId);
+        OperationPlans.RequireAgent(store.Current, nodeId);
         var password = await repositories.PasswordAsync(target, unit.Repository, cancellationToken);
         command.IsTrial = isTrial;
         command.Access = target.Access;

@@ -26,7 +26,6 @@ internal static class OffsiteBackupServices
         services.AddSingleton<RestorePlanner>();
         services.AddSingleton<RestoreJobs>();
         services.AddSingleton<UpgradeWrites>();
-        services.AddSingleton<LegacyRestoreRunner>();
         services.AddSingleton<BackupVerifier>();
         services.AddSingleton<BackupWrites>();
         services.AddContinuousBackups();

@@ -7,23 +7,18 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.OffsiteBackups;
 
 /// <summary>The mode stop. Tasks stop for a local copy where there is room, and never past a limit (BAK-22).</summary>
-internal sealed class StoppedBackups(
-    ISwarmStore store, IBackupAgents agents, VolumeArchives archives, TimeProvider time)
+internal sealed class StoppedBackups(IBackupAgents agents, VolumeArchives archives, TimeProvider time)
 {
     public async Task<BackupReply> RunAsync(
         IReadOnlyList<BackupUnit> job, BackupCommand command, CancellationToken cancellationToken)
     {
-        var nodeId = job[0].NodeId;
         var outage = TimeSpan.Zero;
-        if (NodeCapabilities.BackupChecks.IsSupportedBy(store.Current.Find<Node>(nodeId)))
+        var staged = new BackupCommand(command) { Stages = true };
+        var reply = await agents.RunStagedAsync(job[0].NodeId, staged, CopyAsync, cancellationToken);
+        if (!reply.LacksRoom)
         {
-            var staged = new BackupCommand(command) { Stages = true };
-            var reply = await agents.RunStagedAsync(nodeId, staged, CopyAsync, cancellationToken);
-            if (!reply.LacksRoom)
-            {
-                reply.Pause = outage.ToDuration();
-                return reply;
-            }
+            reply.Pause = outage.ToDuration();
+            return reply;
         }
 
         return await UploadInPlaceAsync(job, command, cancellationToken);

@@ -39,7 +39,9 @@ public sealed class RaftMembershipService(GroupMembers members, ISwarmStore stor
 
     private async Task<JoinResponse> AdmitAsync(string nodeId, JoinRequest request, ServerCallContext context)
     {
-        if (PromotionRules.AdmissionError(store.Current, request.Capabilities) is { } error)
+        var joiner =
+            new NodeDescription { ProtocolLevel = request.ProtocolLevel, Capabilities = { request.Capabilities } };
+        if (PromotionRules.Refusal(store.Current, joiner) is { } error)
         {
             throw new RpcException(new Status(StatusCode.FailedPrecondition, $"this node cannot join as a manager: {error}"));
         }

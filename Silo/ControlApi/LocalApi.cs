@@ -33,7 +33,6 @@ public sealed class LocalApi
         where TRequest : class
         where TResponse : class
     {
-        ArgumentNullException.ThrowIfNull(method);
         var context = new LocalCallContext(method.FullName, options, options.CancellationToken);
         return new AsyncUnaryCall<TResponse>(
             WhileServingAsync(_guard.UnaryServerHandler(request, context, (UnaryServerMethod<TRequest, TResponse>)_methods[method.FullName])),
@@ -48,7 +47,6 @@ public sealed class LocalApi
         where TRequest : class
         where TResponse : class
     {
-        ArgumentNullException.ThrowIfNull(method);
         var ending = CancellationTokenSource.CreateLinkedTokenSource(options.CancellationToken, _stopped);
         var context = new LocalCallContext(method.FullName, options, ending.Token);
         var stream = new LocalStream<TResponse>();

@@ -49,7 +49,6 @@ internal sealed class AgentDiagnostics(IIdSource ids, TimeProvider time)
     /// <summary>Records a node's report. Late reports are ignored.</summary>
     public void Report(string nodeId, string orderId, NodeExamination report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         report.NodeId = nodeId;
         lock (_lock)
         {
@@ -79,7 +78,8 @@ internal sealed class AgentDiagnostics(IIdSource ids, TimeProvider time)
             }
             else
             {
-                round.Reports[session.NodeId] = new NodeExamination { NodeId = session.NodeId, Outcome = NodeExamination.Types.Outcome.OlderVersion };
+                round.Reports[session.NodeId] =
+                    new NodeExamination { NodeId = session.NodeId, Outcome = NodeExamination.Types.Outcome.Engine };
             }
         }
 

@@ -55,7 +55,7 @@ internal sealed class AssignedRoutes(string nodeId, RouteSubscriptions subscript
             var stored = view.Find(key.Kind, key.Id);
             var item = ProxyItems.Of(view, stored);
             var isOutOfReach = item is { Backend.IsOverlay: true } && !node.UsesSwarmdOverlay();
-            Send(key, isOutOfReach ? null : OlderProxies.ItemFor(view, node, item), changes);
+            Send(key, isOutOfReach ? null : item, changes);
             _protections.Remove(key.Id);
             if (ProtectionDigest.Of(stored as Service) is { } digest)
             {

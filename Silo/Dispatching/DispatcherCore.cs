@@ -65,7 +65,6 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     public async IAsyncEnumerable<SessionMessage> SessionAsync(
         string nodeId, string address, SessionRequest request, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         var session = await RegisterAsync(nodeId, address, request, cancellationToken);
         var reader = session.ReadMessages();
         using var connection = session.Probe.Connect();
@@ -120,14 +119,12 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     /// <summary>Stores the node's conditions in the background, if they have changed.</summary>
     public void NoteConditions(string nodeId, string sessionId, NodeConditionReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         _reports.Note(nodeId, sessionId, report);
     }
 
     /// <summary>Stores the node's listeners in the background, if they have changed.</summary>
     public void NoteListeners(string nodeId, string sessionId, HostListenerReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         _reports.Note(nodeId, sessionId, report);
     }
 
@@ -144,7 +141,6 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
         AssignmentsRequest request,
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         var session = _sessions.Find(nodeId, request.SessionId);
         var reader = session.ReadTasks();
         while (true)
@@ -243,7 +239,6 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     public async Task ConfirmTasksAsync(
         string nodeId, UpdateTaskStatusRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         if (!request.IsShuttingDown && request.ConfirmedTaskIds.Count == 0)
         {
             return;
@@ -279,7 +274,6 @@ public sealed class DispatcherCore(ISwarmStore store, IIdSource ids, DispatcherO
     /// <exception cref="DispatcherException">The session is not the node's, or nothing could be stored now.</exception>
     public Task UpdateVolumeStatusAsync(string nodeId, UpdateVolumeStatusRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         _sessions.Find(nodeId, request.SessionId);
         return UnmountReports.StoreAsync(store, nodeId, request.Updates, cancellationToken);
     }

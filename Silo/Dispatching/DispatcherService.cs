@@ -35,6 +35,12 @@ public sealed class DispatcherService(
                 description.IsEngine = CallerContext.IsEngine(context);
             }
 
+            if (ProtocolLevels.IsTooOld(request.Description))
+            {
+                throw new DispatcherException(
+                    DispatcherError.Unavailable, $"this node runs {OldVersions.Daemon}; {OldVersions.NodeRemedy}");
+            }
+
             return AgentCalls.StreamAsync(
                 core.SessionAsync(CallerContext.NodeIdOf(context, security), CallerContext.AddressOf(context), request, context.CancellationToken),
                 responseStream,

@@ -34,8 +34,10 @@ internal static class NetworkItems
             Port = offer.UsesClusterPort && clusterPort > 0 ? clusterPort : offer.Port,
             IsDown = node.Status?.State == NodeStatus.Types.State.Down,
             EncryptionKey = node.CanEncrypt() ? offer.EncryptionKey : ByteString.Empty,
-            AnswersProbes = NodeCapabilities.PeerProbes.IsSupportedBy(node),
-            FencesLostTasks = NodeCapabilities.LostTaskFencing.IsSupportedBy(node),
+
+            // Agents of 0.6.0 read these two.
+            AnswersProbes = true,
+            FencesLostTasks = true,
             TrafficPhase = phase,
         };
         if (offer.PathKey.Length is > 0 and <= MaxPathKey)

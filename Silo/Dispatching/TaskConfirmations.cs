@@ -31,7 +31,7 @@ internal static class TaskConfirmations
     {
         if (request.MachineStart.Length == 0)
         {
-            // A Docker engine, or the agent of an earlier release, would never confirm them.
+            // A Docker engine would never confirm them.
             return null;
         }
 

@@ -8,6 +8,6 @@ internal interface ISiloGrains
     /// <summary>Null while the silo is down.</summary>
     IGrainFactory? Grains { get; }
 
-    /// <summary>Also null while a manager of an earlier release may host the grains of usage samples.</summary>
+    /// <summary>Null until the silo is active.</summary>
     IClusterClient? UsageClient { get; }
 }

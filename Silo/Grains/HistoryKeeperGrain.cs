@@ -6,8 +6,7 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Grains;
 
 [OnManager]
-internal sealed class HistoryKeeperGrain(ManagerHistory history, ISwarmStore store)
-    : Grain, IHistoryCopyGrain, IHistoryKeeperGrain
+internal sealed class HistoryKeeperGrain(ManagerHistory history) : Grain, IHistoryCopyGrain
 {
     public async Task<byte[]> ReadEventsAsync(byte[] position) =>
         (await history.Timeline.ReadAfterAsync(TimelineChanges.Parser.ParseFrom(position))).ToByteArray();
@@ -20,25 +19,4 @@ internal sealed class HistoryKeeperGrain(ManagerHistory history, ISwarmStore sto
 
     public async Task<byte[]> ListMinutesAsync(byte[] query) =>
         (await history.Minutes.ListAsync(MinuteQuery.Parser.ParseFrom(query))).ToByteArray();
-
-    public Task<bool> AddAsync(string serviceId, Decision[] next)
-    {
-        history.Journal.Import(serviceId, next);
-        return Task.FromResult(true);
-    }
-
-    public Task ReplaceAsync(string serviceId, Decision[] all) => AddAsync(serviceId, all);
-
-    public Task<Decision[]> GetAsync(string serviceId) => history.Journal.ExportAsync(serviceId);
-
-    public async Task<Dictionary<string, Decision[]>> AllAsync()
-    {
-        var all = new Dictionary<string, Decision[]>();
-        foreach (var service in store.Current.All<Service>())
-        {
-            all.Add(service.Id, await GetAsync(service.Id));
-        }
-
-        return all;
-    }
 }

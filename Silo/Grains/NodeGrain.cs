@@ -17,9 +17,6 @@ internal sealed class NodeGrain(NodeRunner runner) : Grain, INodeGrain, INodeUsa
 
     public Task<ReconcileResult> ReconcileAsync() => runner.ReconcileAsync(this.GetPrimaryKeyString(), CancellationToken.None);
 
-    public Task AddAsync(UsagePoint? host, TaskSample[] tasks) =>
-        Shard.AddAsync([new NodeSample(NodeId, host, tasks)]);
-
     public Task<UsageHistory> GetUsageAsync() => Shard.GetUsageAsync(NodeId);
 
     public Task<UsageHistory> GetTaskUsageAsync(string taskId) => Shard.GetTaskUsageAsync(NodeId, taskId);

@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Silo.Group;
 
-/// <summary>Asks other managers who is still running. An older manager counts as one that does not answer.</summary>
+/// <summary>Asks other managers who is still running.</summary>
 internal sealed class CloneProbeClient(PeerChannels peers, TimeProvider time)
 {
     private static readonly TimeSpan ManagerTimeout = TimeSpan.FromSeconds(3);

@@ -23,7 +23,13 @@ internal sealed partial class GroupJoiner(ManagerOptions options, PeerChannels p
     public async Task JoinAsync(string bootId, Func<IEnumerable<string>, CancellationToken, Task> learn, CancellationToken cancellationToken)
     {
         RequireOwnAddress();
-        var request = new JoinRequest { Addr = options.AdvertiseRemoteApi.ToString(), BootId = bootId, Capabilities = { NodeCapabilities.All.Select(c => c.Name) } };
+        var request = new JoinRequest
+        {
+            Addr = options.AdvertiseRemoteApi.ToString(),
+            BootId = bootId,
+            ProtocolLevel = ProtocolLevels.Current,
+            Capabilities = { FrozenCapabilities.Of(allowsExec: true) },
+        };
         var replacedGroupIds = new GroupFile(options.State).Load().AncestorIds;
         var unreachable = 0;
         for (var i = 0; ; i++)

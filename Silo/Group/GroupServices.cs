@@ -11,12 +11,13 @@ internal static class GroupServices
     public static void AddGroup(this IServiceCollection services)
     {
         services.AddSingleton<RaftGroup>();
+        services.AddSingleton<PeerVersions>();
         services.AddSingleton(s => new OwnGroup(s.Get<ManagerOptions>(), s.Replica(), s.Get<RaftGroup>()));
         services.AddSingleton(s => s.Get<GroupMonitor>().Splits);
         services.AddSingleton(s => new GroupMonitor(
-            s.Get<ManagerOptions>(), s.Replica(), s.Get<OwnGroup>(), s.Get<PeerChannels>()));
+            s.Get<ManagerOptions>(), s.Replica(), s.Get<OwnGroup>(), s.Get<PeerChannels>(), s.Get<PeerVersions>()));
         services.AddSingleton(s => new GroupComparisonService(
-            s.Get<ManagerOptions>(), s.Replica(), s.Get<OwnGroup>(), s.Get<GroupMonitor>()));
+            s.Get<ManagerOptions>(), s.Replica(), s.Get<OwnGroup>(), s.Get<GroupMonitor>(), s.Get<PeerVersions>()));
         services.AddRpc<GroupComparisonService>();
         services.AddSingleton(ConnectionsOf);
         services.AddSingleton(s => new ManagerAddresses(s.Replica(), s.Get<ManagerOptions>()));
@@ -33,7 +34,12 @@ internal static class GroupServices
     private static PeerConnections ConnectionsOf(IServiceProvider s)
     {
         var group = s.Get<OwnGroup>();
-        return new PeerConnections(s.Replica()) { GroupId = () => group.Id, IsForeign = group.IsForeign };
+        return new PeerConnections(s.Replica())
+        {
+            GroupId = () => group.Id,
+            IsForeign = group.IsForeign,
+            Versions = s.Get<PeerVersions>(),
+        };
     }
 
     private static ManagerHealth HealthOf(IServiceProvider s)

@@ -19,8 +19,11 @@ public sealed class PeerConnections(ISwarmStore store)
     /// <summary>Whether a Raft connection with that TLS server name is of another group.</summary>
     public Func<string, bool> IsForeign { get; init; } = _ => false;
 
+    internal PeerVersions Versions { get; init; } = new();
+
     /// <summary>Null when the node may speak as the manager at <paramref name="address"/>, else why not.</summary>
-    public string? Refuse(string nodeId, string? address) => PeerRules.Refuse(store.Current, store.Leadership, nodeId, address);
+    public string? Refuse(string nodeId, string? address) =>
+        PeerRules.Refuse(store.Current, store.Leadership, nodeId, address) ?? Versions.Refuse(store.Current, nodeId);
 
     /// <summary>Keeps an eye on a connection until the result is disposed.</summary>
     /// <param name="connection">The connection.</param>

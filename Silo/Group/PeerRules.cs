@@ -14,8 +14,6 @@ public static class PeerRules
     /// <param name="address">host:port that it speaks for; null when any of its own will do.</param>
     public static string? Refuse(StoreView view, LeadershipState leadership, string nodeId, string? address)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(leadership);
         if (IsRemoved(view, nodeId))
         {
             return Removal(nodeId);
@@ -33,13 +31,12 @@ public static class PeerRules
             : $"node {nodeId} is not the manager at {address ?? "any address"}";
     }
 
-    /// <summary>The refusal of a removed node. Agents and older managers look for its words.</summary>
+    /// <summary>The refusal of a removed node. Agents look for its words.</summary>
     public static string Removal(string nodeId) => $"node {nodeId} was removed from swarm";
 
     /// <summary>True when the node was removed: its certificate is good for nothing, whoever issued it.</summary>
     public static bool IsRemoved(StoreView view, string nodeId)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return view.Cluster?.BlacklistedCertificates.ContainsKey(nodeId) == true;
     }
 }

@@ -57,31 +57,6 @@ public sealed class DecisionJournal
         }
     }
 
-    /// <summary>Decisions of an older manager. It sends each to every manager, which must count it once.</summary>
-    internal void Import(string serviceId, IEnumerable<Decision> decisions)
-    {
-        foreach (var decision in decisions)
-        {
-            var happened = EventOf(_store.Current, serviceId, decision.Text, decision.Count);
-            happened.First = decision.At.ToTimestamp();
-            happened.Last = happened.First;
-            happened.Version = (ulong)decision.At.UtcTicks;
-            _timeline.Record(happened);
-        }
-    }
-
-    /// <summary>A service's last events, as older managers read them.</summary>
-    internal async Task<Decision[]> ExportAsync(string serviceId)
-    {
-        var query = new EventQuery { Service = serviceId, Limit = HistoryService.MaxEvents };
-        var (list, _) = await _timeline.ListAsync(new EventFilter(query, _store.Current, deployer: null));
-        var decisions = list.Events.Where(happened => happened.Kind == Kind.Decision);
-        return [.. decisions.Select((e, i) => new Decision(e.Last.ToDateTimeOffset(), e.Text, (int)e.Count)
-        {
-            Number = i + 1,
-        })];
-    }
-
     private void NotePlacements(string serviceId, List<PlacementDecision> placed)
     {
         if (placed.Count > MaxPlacements)

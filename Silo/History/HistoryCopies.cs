@@ -68,8 +68,7 @@ internal sealed class HistoryCopies(
         return view.All<Manager>()
             .Where(manager => manager.Id != store.ManagerId)
             .Select(manager => view.Find<Node>(manager.Id))
-            .OfType<Node>()
-            .Where(NodeCapabilities.History.IsSupportedBy);
+            .OfType<Node>();
     }
 
     private Task<T?> CallAsync<T>(Node manager, Func<IHistoryCopyGrain, Task<T>> call) =>

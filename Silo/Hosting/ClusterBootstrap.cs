@@ -13,7 +13,6 @@ public static class ClusterBootstrap
     /// <summary>A new authority and the identity of the first manager, stored in <paramref name="state"/>.</summary>
     public static RootCa CreateIdentity(StateDirectory state, bool isLocked, IIdSource ids, TimeProvider time)
     {
-        ArgumentNullException.ThrowIfNull(state);
         state.Seal(isLocked ? UnlockKey.Create() : null, 0);
         var root = RootCa.Create(time.GetUtcNow());
         var request = CertificateSigningRequest.Create();

@@ -57,7 +57,7 @@ internal sealed partial class ClusterEntry(SwarmStore store, ManagerOptions opti
     private async Task<bool> TryEnterAsync(StoreView view, CancellationToken cancellationToken)
     {
         var transaction = OwnRow(view);
-        NoteBoot(transaction, view);
+        UpdateOwnNode(transaction, view);
         if (group.IsForcing)
         {
             var origin = GroupOrigins.Forced(view, store.ManagerId, group.Id, options.TimeProvider.GetUtcNow());
@@ -113,15 +113,29 @@ internal sealed partial class ClusterEntry(SwarmStore store, ManagerOptions opti
         }
     }
 
-    // After a power cut, the manager answers long before its agent has an engine and a session.
-    private void NoteBoot(StoreTransaction transaction, StoreView view)
+    // After a power cut or an upgrade, the manager answers long before its agent has an engine and a session.
+    private void UpdateOwnNode(StoreTransaction transaction, StoreView view)
     {
-        if (view.Find<Node>(store.ManagerId) is { } node && TaskConfirmations.PredatesBoot(node, options.MachineStart))
+        if (view.Find<Node>(store.ManagerId) is not { } node)
         {
-            var booted = node.Clone();
-            booted.Status.MachineStart = options.MachineStart;
-            booted.Status.Unconfirmed = TaskConfirmations.AfterAbsence(view, booted, options.TimeProvider.GetUtcNow());
-            transaction.Update(booted);
+            return;
+        }
+
+        var next = node.Clone();
+        if (ProtocolLevels.IsTooOld(node.Description))
+        {
+            ProtocolLevels.Advertise(next.Description, node.AllowsExec());
+        }
+
+        if (TaskConfirmations.PredatesBoot(node, options.MachineStart))
+        {
+            next.Status.MachineStart = options.MachineStart;
+            next.Status.Unconfirmed = TaskConfirmations.AfterAbsence(view, next, options.TimeProvider.GetUtcNow());
+        }
+
+        if (!next.Equals(node))
+        {
+            transaction.Update(next);
         }
     }
 

@@ -29,7 +29,6 @@ public sealed partial class LockedManager : Locking.LockingBase
     public static async Task OpenAsync(
         StateDirectory state, UnlockKey? key, string controlSocket, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(state);
         if (!state.IsLocked)
         {
             return;
@@ -52,7 +51,6 @@ public sealed partial class LockedManager : Locking.LockingBase
     /// <inheritdoc />
     public override Task<UnlockResponse> Unlock(UnlockRequest request, ServerCallContext context)
     {
-        ArgumentNullException.ThrowIfNull(request);
         try
         {
             if (!TryOpen(UnlockKey.Parse(request.UnlockKey)))

@@ -45,7 +45,6 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options,
     private readonly ILogger _logger = options.LoggerFactory.CreateLogger<SiloHost>();
     private readonly SiloLink _link = link ?? new SiloLink(store);
     private readonly ManagerHistory _history = history ?? new ManagerHistory(store, options.TimeProvider);
-    private readonly LegacySilos _earlier = new(store, options.Security, options.TimeProvider);
     private RunningSilo? _silo;
     private volatile IClusterClient? _client;
 
@@ -55,8 +54,8 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options,
     /// <summary>Calls to grains; null while the silo is down.</summary>
     public IGrainFactory? Grains => _silo?.Host.Services.GetService<IGrainFactory>();
 
-    /// <summary>The silo's own client, for usage. Null until the silo is active, and while a manager of an earlier release may host the grains.</summary>
-    public IClusterClient? UsageClient => ManagerCapabilities.AllSupport(store.Current, NodeCapabilities.Usage) ? _client : null;
+    /// <summary>The silo's own client, for usage. Null until the silo is active.</summary>
+    public IClusterClient? UsageClient => _client;
 
     internal ISiloLifecycle? Lifecycle => _silo?.Host.Services.GetService<ISiloLifecycleSubject>();
 
@@ -115,13 +114,6 @@ public sealed partial class SiloHost(ISwarmStore store, ManagerOptions options,
 
     private async Task RunOnceAsync(CancellationToken cancellationToken)
     {
-        if (await _earlier.FindAsync(cancellationToken) is { } manager)
-        {
-            var name = store.Current.Find<Node>(manager)?.Description?.Hostname ?? manager;
-            await NoteAsync(null, $"{Silent} starts when {name} has been upgraded too; until then the managers of the earlier version reconcile them", cancellationToken);
-            return;
-        }
-
         if (!await TryBuryFutureSiloAsync(cancellationToken))
         {
             return;

@@ -6,7 +6,6 @@ using Orleans.Runtime;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Raft.Transport;
 using SwarmOrleans.Store;
-using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Silo.Hosting;
 
@@ -75,7 +74,6 @@ public sealed class SiloLink(ISwarmStore store) : IConnectionListenerFactory
     /// <summary>Makes Orleans use this link instead of ports of its own.</summary>
     public void AddTo(IServiceCollection services)
     {
-        ArgumentNullException.ThrowIfNull(services);
         foreach (var known in services.Where(s => s.IsKeyedService).ToList())
         {
             if (known.ServiceType == typeof(IConnectionListenerFactory))
@@ -109,7 +107,7 @@ public sealed class SiloLink(ISwarmStore store) : IConnectionListenerFactory
             if (address is DnsEndPoint name)
             {
                 // Orleans dials only IP addresses, and not each of a name's need answer.
-                using var socket = await TcpConnector.ConnectAsync(name, cancellationToken);
+                using var socket = await ParallelConnect.ConnectAsync(name, cancellationToken);
                 var ip = ((IPEndPoint)socket.RemoteEndPoint!).Address;
                 address = new IPEndPoint(ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4() : ip, name.Port);
             }

@@ -37,7 +37,6 @@ public static class SwarmListener
         this ListenOptions options, SecurityConfig security, RaftListener? raft, PeerConnections? peers = null, SiloLink? silos = null,
         Func<Stream, PeerIdentity, CancellationToken, Task>? streams = null, LoginListener? logins = null, ConnectionAdmission? admission = null)
     {
-        ArgumentNullException.ThrowIfNull(options);
         options.Protocols = HttpProtocols.Http2;
 
         // A peer whose machine is gone would else hold its session and streams until the system gives its connection up, after a quarter of an hour.

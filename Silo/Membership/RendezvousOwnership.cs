@@ -17,7 +17,6 @@ public sealed class RendezvousOwnership(string managerId) : IOwnership
     /// <inheritdoc />
     public bool IsOwner(StoreView view, ReconcileKey key)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return OwnerOf(Active(view), key.ToString()) == managerId;
     }
 

@@ -51,16 +51,12 @@ public sealed class StoreMembershipTable(ISwarmStore store) : IMembershipTable
     /// <inheritdoc />
     public async Task<bool> InsertRow(MembershipEntry entry, TableVersion tableVersion)
     {
-        ArgumentNullException.ThrowIfNull(entry);
-        ArgumentNullException.ThrowIfNull(tableVersion);
         return Table(tableVersion) is { } transaction && await CommitAsync(transaction.Create(SiloRows.ToRow(entry, 1)));
     }
 
     /// <inheritdoc />
     public async Task<bool> UpdateRow(MembershipEntry entry, string etag, TableVersion tableVersion)
     {
-        ArgumentNullException.ThrowIfNull(entry);
-        ArgumentNullException.ThrowIfNull(tableVersion);
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             var stored = store.Current.Find<SiloMember>(SiloRows.IdOf(entry.SiloAddress));
@@ -85,7 +81,6 @@ public sealed class StoreMembershipTable(ISwarmStore store) : IMembershipTable
     /// <inheritdoc />
     public async Task UpdateIAmAlive(MembershipEntry entry)
     {
-        ArgumentNullException.ThrowIfNull(entry);
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             if (store.Current.Find<SiloMember>(SiloRows.IdOf(entry.SiloAddress)) is not { } stored)

@@ -21,8 +21,8 @@ internal interface IHealthFacts
     Task<OomKill[]?> OomKillsOfAsync(string serviceId);
 }
 
-/// <summary>Keeps them in the grains of nodes and services, once no older manager may host those.</summary>
-internal sealed class HealthFacts(ISwarmStore store, Func<IGrainFactory?> grains, TimeProvider time) : IHealthFacts
+/// <summary>Keeps them in the grains of nodes and services.</summary>
+internal sealed class HealthFacts(Func<IGrainFactory?> grains, TimeProvider time) : IHealthFacts
 {
     public Task PublishAsync(CheckReport report) => TryAsync(async factory =>
     {
@@ -43,8 +43,5 @@ internal sealed class HealthFacts(ISwarmStore store, Func<IGrainFactory?> grains
         return kills?.Select(k => new OomKill(DateTimeOffset.FromUnixTimeSeconds(k.Second), k.MemoryLimit)).ToArray();
     }
 
-    private Task<T?> TryAsync<T>(Func<IGrainFactory, Task<T>> call) =>
-        ManagerCapabilities.AllSupport(store.Current, NodeCapabilities.HealthFacts)
-            ? grains.TryAsync(call, time)
-            : Task.FromResult<T?>(default);
+    private Task<T?> TryAsync<T>(Func<IGrainFactory, Task<T>> call) => grains.TryAsync(call, time);
 }

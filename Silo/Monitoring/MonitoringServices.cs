@@ -21,7 +21,7 @@ internal static class MonitoringServices
         services.AddSingleton<IProblemProbe, ProxiesProbe>();
         services.AddSingleton<IProblemProbe>(s => new HostsProbe(s.Replica(), new HostLookup(s.Time())));
         services.AddSingleton<IHealthFacts>(s =>
-            new HealthFacts(s.Replica(), () => s.Get<ISiloGrains>().UsageClient, s.Time()));
+            new HealthFacts(() => s.Get<ISiloGrains>().UsageClient, s.Time()));
         services.AddSingleton<IProblemProbe, OomProbe>();
         services.AddSingleton<IProblemProbe>(s =>
             new RequestsProbe(s.Replica(), () => s.Get<ISiloGrains>().UsageClient, s.Time()));

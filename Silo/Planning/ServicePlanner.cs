@@ -27,7 +27,6 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
     /// <exception cref="UseCaseException">The create or update would be refused, for that reason.</exception>
     public Task<PlanServiceResponse> PlanAsync(PlanServiceRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         return TryAsync(
             async (view, trial, clock) =>
             {
@@ -72,7 +71,6 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
     /// <exception cref="UseCaseException">There is no such node.</exception>
     public Task<PlanDrainResponse> PlanDrainAsync(PlanDrainRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         return TryAsync(
             async (view, trial, clock) =>
             {
@@ -136,7 +134,6 @@ public sealed class ServicePlanner(ISwarmStore store, IIdSource ids, TimeProvide
     public async Task<DeployedStack> PlanAsync(
         StackDeployments stacks, DeployStackRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(stacks);
         var view = await stacks.ReadyAsync(request, cancellationToken);
         return await PlanAsync(view, trial => stacks.TryAsync(trial, request, cancellationToken), cancellationToken);
     }

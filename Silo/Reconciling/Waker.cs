@@ -44,7 +44,6 @@ public sealed partial class Waker(
     /// </summary>
     public static IReadOnlySet<ReconcileKey> KeysOf(ChangeBatch batch)
     {
-        ArgumentNullException.ThrowIfNull(batch);
         var keys = new HashSet<ReconcileKey>();
         foreach (var change in batch.Changes)
         {
@@ -197,7 +196,7 @@ public sealed partial class Waker(
         old.Role != now.Role || old.Status?.Addr != now.Status?.Addr || !Equals(old.Spec?.Annotations, now.Spec?.Annotations)
         || old.Description?.Hostname != now.Description?.Hostname || !Equals(old.Description?.Platform, now.Description?.Platform)
         || !Equals(old.Description?.Engine, now.Description?.Engine) || !Equals(old.Description?.HostAccess, now.Description?.HostAccess)
-        || !Equals(old.Description?.Capabilities, now.Description?.Capabilities)
+        || old.Level() != now.Level()
         || NodeConditions.IsUnderPressure(old) != NodeConditions.IsUnderPressure(now);
 
     private void Mark(StoreView view, ReconcileKey key, ulong version, CancellationToken cancellationToken, bool isNews = false)

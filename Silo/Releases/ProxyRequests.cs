@@ -29,8 +29,7 @@ internal sealed class ProxyRequests(INodeStreams streams, TimeProvider time)
         StoreView view, string serviceId, CancellationToken cancellationToken)
     {
         var nodes = view.All<Node>().Where(node => !TaskFacts.IsDown(node)
-            && ProxyItems.IsProxyNode(view.IngressConfig, node)
-            && NodeCapabilities.RequestVerdicts.IsSupportedBy(node));
+            && ProxyItems.IsProxyNode(view.IngressConfig, node));
         var options = new ParallelOptions
         {
             MaxDegreeOfParallelism = Parallelism,
@@ -58,7 +57,7 @@ internal sealed class ProxyRequests(INodeStreams streams, TimeProvider time)
         await using var link = cancellationToken.Register(timeout.Cancel);
         try
         {
-            using var stream = await streams.OpenAsync(nodeId, NodeCapabilities.RequestVerdicts.Name, timeout.Token);
+            using var stream = await streams.OpenAsync(nodeId, StreamNames.Requests, timeout.Token);
             await stream.SendAsync(new RecentRequestsQuery { ServiceId = serviceId }, timeout.Token);
             var groups = new List<RequestGroup>();
             while (groups.Count < MaxGroupsPerNode

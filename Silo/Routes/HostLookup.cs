@@ -13,7 +13,7 @@ internal interface IHostLookup
     /// <summary>Whether one of this swarm's proxies answers there.</summary>
     Task<bool> IsProxyAsync(string host, IPAddress address, IngressConfig config, CancellationToken cancellationToken);
 
-    /// <summary>Whether the proxy of that very node answers there. One of an earlier release does not tell.</summary>
+    /// <summary>Whether the proxy of that very node answers there.</summary>
     Task<bool> IsProxyOfAsync(string nodeId, IPEndPoint endpoint, CancellationToken cancellationToken);
 }
 

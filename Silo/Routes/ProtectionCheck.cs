@@ -42,7 +42,7 @@ public sealed class ProtectionCheck
     {
         var view = _store.Current;
         var services = ProtectedAmong(view, ids);
-        if (services.Count == 0 || !ManagerCapabilities.AllSupport(view, NodeCapabilities.RouteAuthentication))
+        if (services.Count == 0)
         {
             return [];
         }

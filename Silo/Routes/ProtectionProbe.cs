@@ -54,7 +54,7 @@ internal sealed class ProtectionProbe(ProxyStatuses statuses)
             var answer = await GetAsync(endpoint, $"{ProxyProtocol.ProtectionProbe}{digest}", cancellationToken);
             if (answer != bool.TrueString)
             {
-                // An older proxy cannot tell, and may have had an allow-list all along.
+                // A proxy that does not answer may have had an allow-list all along.
                 var needsLogin = services.SelectMany(ProxyItems.RoutesOf).Any(route => route.IsAuthenticated);
                 return answer == bool.FalseString || needsLogin ? ProtectionState.Lacking : ProtectionState.Unknown;
             }

@@ -58,6 +58,13 @@ internal static class CallerContext
     public static bool IsEngine(ServerCallContext context) =>
         context.RequestHeaders.GetValue("user-agent")?.Contains("grpc-go/", StringComparison.Ordinal) == true;
 
+    /// <summary>
+    /// True when the packaged swarmd of a version before 0.6.0 calls. Its request for a certificate differs from that
+    /// of 0.6.0 only in the user agent, which names the runtime: .NET 10 instead of 11.
+    /// </summary>
+    public static bool IsTooOld(ServerCallContext context) =>
+        context.RequestHeaders.GetValue("user-agent")?.Contains("(.NET 10.", StringComparison.Ordinal) == true;
+
     private static PeerIdentity? IdentityOf(X509Certificate2 certificate)
     {
         if (!Identities.TryGetValue(certificate, out var identity) && (identity = PeerIdentity.Of(certificate)) is not null)

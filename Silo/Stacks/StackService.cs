@@ -31,7 +31,6 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
     /// <inheritdoc />
     public override Task<DeployStackResponse> DeployStack(DeployStackRequest request, ServerCallContext context) => UseCaseErrors.AnswerAsync(async () =>
     {
-        ArgumentNullException.ThrowIfNull(request);
         if (request is { Beginning: 0, DryRun: false })
         {
             request.Beginning = await stacks.BeginAsync(request.Name, context.CancellationToken);
@@ -72,7 +71,6 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
     private async Task<IReadOnlyList<string>> StoreImagesAsync(
         DeployStackRequest request, CancellationToken cancellationToken)
     {
-        ManagerCapabilities.Require(stacks.Current, NodeCapabilities.RegistryCopies);
         var copier = Copier ?? throw UseCaseException.Precondition("--store-images: this manager asks no registries");
         var specs = await stacks.SpecsAfterAsync(request, cancellationToken);
         return await copier.CopyAsync(request.Name, specs, request.DryRun, cancellationToken);

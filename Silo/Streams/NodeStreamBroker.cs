@@ -31,9 +31,10 @@ internal sealed class NodeStreamBroker(ISwarmStore store, DispatcherCore dispatc
     public async Task<NodeStream> OpenThroughAsync(string? managerId, string nodeId, string protocol, CancellationToken cancellationToken)
     {
         var view = store.Current;
-        if (!NodeCapabilities.Streams.IsSupportedBy(view.Find<Node>(nodeId)))
+        if (!view.Find<Node>(nodeId).RunsSwarmd())
         {
-            throw new NodeStreamException($"{PeerName(nodeId)} does not support {NodeCapabilities.Streams.Feature}: it is a stock engine, an older swarmd, or not in the swarm");
+            throw new NodeStreamException(
+                $"{PeerName(nodeId)} does not support streams to agents: it is a stock engine, or not in the swarm");
         }
 
         var manager = view.Find<Manager>(managerId ?? "") ?? throw NotConnected(nodeId);

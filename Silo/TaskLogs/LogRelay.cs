@@ -57,7 +57,6 @@ public sealed class LogRelay
     /// <exception cref="DispatcherException">It is not what was asked for, or speaks for another node.</exception>
     public async Task PublishAsync(string nodeId, IAsyncEnumerable<PublishLogsMessage> messages, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(messages);
         var listener = Find(nodeId) ?? throw new DispatcherException(DispatcherError.NotFound, "unknown subscription ID");
         NodeLog? log = null;
         var isWhole = false;
@@ -95,7 +94,6 @@ public sealed class LogRelay
     /// <exception cref="DispatcherException">NotFound: the node does not listen here. Aborted: it no longer does.</exception>
     public async IAsyncEnumerable<IReadOnlyList<LogMessage>> ReadAsync(NodeLogsRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         var listener = Find(request.NodeId)
             ?? throw new DispatcherException(DispatcherError.NotFound, $"node {request.NodeId} has no log stream to this manager");
         var log = listener.Open(request);

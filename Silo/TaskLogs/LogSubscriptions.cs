@@ -27,7 +27,6 @@ public sealed class LogSubscriptions(ISwarmStore store, INodeLogs logs, IIdSourc
     public async IAsyncEnumerable<IReadOnlyList<LogMessage>> ReadAsync(
         SubscribeLogsRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         if (request.Selector is null)
         {
             throw UseCaseException.Invalid("log selector must be provided");

@@ -74,7 +74,7 @@ internal sealed class NodeLogReader(string nodeId, SubscribeLogsRequest subscrip
         {
             if (message.Warning.Length == 0)
             {
-                // Older agents and Docker engines know no end of a range.
+                // Docker engines know no end of a range.
                 if (_options.Until is not { } until || until.CompareTo(message.Timestamp) >= 0)
                 {
                     wanted.Add(message);

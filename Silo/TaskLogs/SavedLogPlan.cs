@@ -32,7 +32,7 @@ internal static class SavedLogPlan
     /// <summary>Any node may have had a task of the service.</summary>
     public static IEnumerable<string> NodesOf(StoreView view, SubscribeLogsRequest request) =>
         MayBeAnywhere(view, request)
-            ? view.All<Node>().Where(NodeCapabilities.History.IsSupportedBy).Select(node => node.Id)
+            ? view.All<Node>().Where(ProtocolLevels.RunsSwarmd).Select(node => node.Id)
             : [];
 
     public static IEnumerable<string> WarningsOf(
@@ -48,15 +48,9 @@ internal static class SavedLogPlan
             yield break;
         }
 
-        var described = view.All<Node>().Where(node => node.Description is not null);
-        foreach (var node in described.Where(node => !NodeCapabilities.History.IsSupportedBy(node)))
+        foreach (var node in view.All<Node>().Where(node => node.IsEngine()))
         {
-            yield return $"node {node.DisplayName()} has no saved logs: it is an older swarmd, or a Docker engine";
-        }
-
-        if (!ManagerCapabilities.AllSupport(view, NodeCapabilities.History))
-        {
-            yield return "saved logs may be missing until all managers are upgraded";
+            yield return $"node {node.DisplayName()} has no saved logs: it is a stock Docker engine";
         }
 
         foreach (var removal in removals)

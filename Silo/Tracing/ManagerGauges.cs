@@ -15,7 +15,6 @@ public sealed partial class ManagerGauges : IDisposable
     /// <param name="store">The manager's replica.</param>
     public ManagerGauges(ISwarmStore store)
     {
-        ArgumentNullException.ThrowIfNull(store);
         _meter.CreateObservableGauge("swarm.store.objects", () => Objects(store.Current), "{object}", "Objects in this manager's replica, by kind");
         _meter.CreateObservableGauge("swarm.store.size", () => store.Current.Size, "By", "Size of the swarm's data, as counted against the data limit");
         _meter.CreateObservableGauge("swarm.store.limit", () => Limit(store.Current), "By", "The data limit, if one is set");

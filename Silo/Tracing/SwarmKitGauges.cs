@@ -15,7 +15,6 @@ public sealed class SwarmKitGauges : IDisposable
     /// <param name="store">The manager's replica.</param>
     public SwarmKitGauges(ISwarmStore store)
     {
-        ArgumentNullException.ThrowIfNull(store);
         _meter.CreateObservableGauge(
             "swarm_manager_nodes", () => ByState(store.Current.All<Node>(), n => n.Status?.State ?? default), description: "The number of nodes");
         _meter.CreateObservableGauge(

@@ -38,9 +38,7 @@ internal sealed class ClaimUpkeep(ISwarmStore store, Scheduler scheduler, long t
     public async ValueTask<bool> CorrectAsync(CancellationToken cancellationToken)
     {
         var view = store.Current;
-        scheduler.WritesClaims = ClaimWrites.AreEnabled(view);
-        _hasAdopted &= scheduler.WritesClaims;
-        var adopts = scheduler.WritesClaims && !_hasAdopted;
+        var adopts = !_hasAdopted;
         if (!adopts && _rejected.Count == 0)
         {
             return false;
@@ -50,7 +48,7 @@ internal sealed class ClaimUpkeep(ISwarmStore store, Scheduler scheduler, long t
             .Concat(_rejected.Select(task => ClaimWrites.Revert(view, task))).Where(t => !t.IsEmpty).Select(t => t.UnderTerm(term)).ToList();
         if (writes.Count == 0)
         {
-            _hasAdopted = scheduler.WritesClaims;
+            _hasAdopted = true;
             _rejected.Clear();
             return false;
         }

@@ -22,7 +22,9 @@ internal sealed class ProjectDirectoryService(ISwarmStore store, INodeStreams st
         }
 
         var first = request.NodeId.Length > 0 ? request.NodeId : store.ManagerId;
-        var nodes = store.Current.All<Node>().Where(n => n.Id == store.ManagerId || (n.Status?.State != NodeStatus.Types.State.Down && NodeCapabilities.Projects.IsSupportedBy(n)))
+        var nodes = store.Current.All<Node>()
+            .Where(n => n.Id == store.ManagerId
+            || (n.Status?.State != NodeStatus.Types.State.Down && n.RunsSwarmd()))
             .Select(n => n.Id).OrderByDescending(id => id == first).ToList();
         var response = new LocateDirectoryResponse();
 

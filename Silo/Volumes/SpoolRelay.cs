@@ -14,7 +14,7 @@ internal static class SpoolRelay
         var parts = command.Backup?.Items.FirstOrDefault()?.Snapshot?.Replay?.Parts ?? [];
         foreach (var part in parts.Where(part => part.NodeId.Length > 0))
         {
-            var protocol = NodeCapabilities.ContinuousBackups.Name;
+            var protocol = StreamNames.Wal;
             using var spool = await streams.OpenAsync(part.NodeId, protocol, cancellationToken);
             var export = new WalCommand
             {

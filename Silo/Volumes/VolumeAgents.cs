@@ -49,52 +49,12 @@ internal sealed class VolumeAgents(INodeStreams streams, TimeProvider time) : IV
         return new StagedCopy(import.Volume, exported.Labels, reply.Identity);
     }
 
-    public async Task<IStagedVolume> CopyAsync(
-        string sourceNodeId,
-        string targetNodeId,
-        string volume,
-        long neededBytes,
-        bool overwrite,
-        Action<int> progress,
-        CancellationToken cancellationToken)
-    {
-        using var source = await streams.OpenAsync(sourceNodeId, VolumeStreams.Protocol, cancellationToken);
-        var exported = await BeginExportAsync(source, volume, isLive: false, cancellationToken);
-        var copy = new NodeVolume(exported) { Name = volume, SizeBytes = neededBytes };
-        return await ImportAsync(targetNodeId, copy, overwrite, source, progress, cancellationToken);
-    }
-
     /// <summary>Sends a volume's archive to <paramref name="destination"/>.</summary>
     public async Task ExportAsync(string nodeId, string volume, bool isLive, NodeStream destination, Action<int> progress, CancellationToken cancellationToken)
     {
         using var source = await streams.OpenAsync(nodeId, VolumeStreams.Protocol, cancellationToken);
         await BeginExportAsync(source, volume, isLive, cancellationToken);
         await source.RelayArchiveAsync(destination, progress, cancellationToken);
-    }
-
-    /// <summary>Stages the archive that <paramref name="source"/> sends.</summary>
-    public async Task<IStagedVolume> ImportAsync(string nodeId, NodeVolume volume, bool overwrite, NodeStream source, Action<int> progress, CancellationToken cancellationToken)
-    {
-        var target = await streams.OpenAsync(nodeId, VolumeStreams.Protocol, cancellationToken);
-        try
-        {
-            var command = new VolumeCommand
-            {
-                Verb = Verb.Import,
-                Volumes = { volume.Name },
-                Labels = { volume.Labels },
-                Force = overwrite,
-                NeededBytes = volume.SizeBytes,
-            };
-            await target.SendAsync(command, cancellationToken);
-            await target.RequestAsync<ArchiveSummary>(stop => source.RelayArchiveAsync(target, progress, stop), cancellationToken);
-            return new Staged(target);
-        }
-        catch
-        {
-            target.Dispose();
-            throw;
-        }
     }
 
     private static async Task<NodeVolume> BeginExportAsync(NodeStream source, string volume, bool isLive, CancellationToken cancellationToken)
@@ -118,16 +78,5 @@ internal sealed class VolumeAgents(INodeStreams streams, TimeProvider time) : IV
         {
             throw new NodeStreamException($"node {nodeId} timed out", isTransient: true);
         }
-    }
-
-    private sealed class Staged(NodeStream stream) : IStagedVolume
-    {
-        public async Task InstallAsync(CopyIdentity? identity, CancellationToken cancellationToken)
-        {
-            await stream.SendAsync(identity ?? new CopyIdentity(), cancellationToken);
-            await stream.ReceiveAsync<Empty>(cancellationToken);
-        }
-
-        public void Dispose() => stream.Dispose();
     }
 }

@@ -42,35 +42,8 @@ internal sealed class VolumeArchives(
         var request = await client.ReceiveAsync<LocalVolumeRequest>(cancellationToken);
         await UserCall.RecordStartAsync($"volume {request.Volume}");
         var restore = await operations.CheckAsync(Type.Restore, request, cancellationToken);
-        if (RestoreFacts.IsReversibleOn(store.Current, restore.TargetNodeId))
-        {
-            var begun = await restores.BeginAsync(restore, request, client, cancellationToken);
-            await client.SendAsync(begun, cancellationToken);
-            return;
-        }
-
-        // An earlier release takes part, which sets nothing aside.
-        var volume = new NodeVolume { Name = request.Volume, Labels = { LabelsOf(restore) } };
-        using var staged = await agents.ImportAsync(restore.TargetNodeId, volume, request.Force, client, _ => { }, cancellationToken);
-        var isInstalling = false;
-        try
-        {
-            restore = await WhileStoppedAsync(restore, request, InstallAsync, CancellationToken.None);
-        }
-        catch (NodeStreamException e) when (isInstalling)
-        {
-            throw new NodeStreamException($"{e.Message}; the volume on {restore.TargetNodeName} has either its old data or the whole archive");
-        }
-
-        await client.SendAsync(restore, cancellationToken);
-
-        async Task InstallAsync(OperationHandle handle, CancellationToken stop)
-        {
-            // Proves that the lease still holds.
-            await handle.CommitAsync((_, operation) => new StoreTransaction().Update(operation.Clone()), stop);
-            isInstalling = true;
-            await staged.InstallAsync(CopyIdentities.InstalledBy(store.Current, handle.Current, request.Volume), stop);
-        }
+        var begun = await restores.BeginAsync(restore, request, client, cancellationToken);
+        await client.SendAsync(begun, cancellationToken);
     }
 
     /// <summary>Stops a volume's users for work that has its own time limits, and starts them again.</summary>
@@ -89,11 +62,6 @@ internal sealed class VolumeArchives(
             return work(handle.Current, stop);
         }
     }
-
-    /// <summary>The labels that a task would have created the volume with, such as its stack's.</summary>
-    public MapField<string, string> LabelsOf(VolumeOperation restore) =>
-        restore.ServiceIds.Select(store.Current.Find<Service>)
-        .SelectMany(s => s?.Spec.Task.Container?.Mounts ?? []).FirstOrDefault(m => m.Source == restore.Volumes[0])?.VolumeOptions?.Labels ?? [];
 
     private async Task<VolumeOperation> WhileStoppedAsync(
         VolumeOperation approved, LocalVolumeRequest request, Func<OperationHandle, CancellationToken, Task> work, CancellationToken cancellationToken)

@@ -15,15 +15,8 @@ internal sealed class VolumeMover(
     /// <summary>One attempt to put all volumes in place on the target. The caller then switches the claims.</summary>
     public async Task AttemptAsync(OperationHandle handle, CancellationToken cancellationToken)
     {
-        var move = handle.Current;
-        if (MoveSwaps.AreUsedBy(store.Current, move))
-        {
-            await SwapAsync(handle, await BeginAsync(handle, cancellationToken), cancellationToken);
-        }
-        else
-        {
-            await InstallWithOlderNodesAsync(handle, move, cancellationToken);
-        }
+        var move = await BeginAsync(handle, cancellationToken);
+        await SwapAsync(handle, move, cancellationToken);
 
         // Before the claims switch, so that no cluster backup can bring back a source that does not know (VOL-12).
         foreach (var volume in move.Volumes)
@@ -144,22 +137,5 @@ internal sealed class VolumeMover(
 
         Task<RestoreReply> RunAsync(string volume, Verb verb) =>
             swaps.RunAsync(move.TargetNodeId, MoveSwaps.CommandOf(move, volume, verb), cancellationToken);
-    }
-
-    private async Task InstallWithOlderNodesAsync(
-        OperationHandle handle, VolumeOperation move, CancellationToken cancellationToken)
-    {
-        foreach (var volume in move.Volumes)
-        {
-            var overwrite = move.Force || move.Installed.Contains(volume);
-            var needed = handle.RemainingBytes;
-            using var staged = await agents.CopyAsync(
-                move.SourceNodeId, move.TargetNodeId, volume, needed, overwrite, handle.AddProgress, cancellationToken);
-
-            // A deposed leader fails here, or else its successor's import has discarded this staged copy.
-            await handle.CommitAsync(
-                (view, stored) => OperationWrites.BeforeInstall(view, stored, volume), cancellationToken);
-            await staged.InstallAsync(CopyIdentities.InstalledBy(store.Current, move, volume), cancellationToken);
-        }
     }
 }

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Tests.AppHost;
 public sealed class PackageTests : IDisposable
 {
     // Packages of one version are never read again: each run has its own.
-    private readonly string _version = $"0.6.0-test{Guid.NewGuid():n}";
+    private readonly string _version = $"0.7.0-test{Guid.NewGuid():n}";
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("swarm-package-");
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class PackageTests : IDisposable
         Copy(Path.Combine(repository, "tests", "AppHost.Tests", "Sample"), sample);
         var project = Path.Combine(sample, "AppHost.csproj");
         var text = await File.ReadAllTextAsync(project, cancellationToken);
-        await File.WriteAllTextAsync(project, text.Replace("Version=\"0.6.0\"", $"Version=\"{_version}\"", StringComparison.Ordinal), cancellationToken);
+        await File.WriteAllTextAsync(project, text.Replace("Version=\"0.7.0\"", $"Version=\"{_version}\"", StringComparison.Ordinal), cancellationToken);
         await File.WriteAllTextAsync(
             Path.Combine(sample, "nuget.config"),
             $"<configuration><packageSources><add key=\"swarm\" value=\"{packages}\" /></packageSources></configuration>",

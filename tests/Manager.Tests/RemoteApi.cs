@@ -128,6 +128,6 @@ internal sealed class RemoteApi : IAsyncDisposable, IManagerHealth
         Role = NodeRole.Worker,
         Spec = new NodeSpec { Availability = NodeSpec.Types.Availability.Active, Membership = NodeSpec.Types.Membership.Accepted },
         Status = new NodeStatus { State = NodeStatus.Types.State.Ready },
-        Description = new NodeDescription { Hostname = id },
+        Description = new NodeDescription { Hostname = id, ProtocolLevel = ProtocolLevels.Current },
     };
 }

@@ -4,6 +4,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Reconciling;
 using SwarmOrleans.Orchestration.Slots;
+using SwarmOrleans.Testing;
 
 namespace SwarmOrleans.Tests.Unit.Orchestration;
 
@@ -55,6 +56,9 @@ internal sealed class ServiceWorld
 
     /// <summary>False while agents ignore the wish to stop.</summary>
     public bool StopsTasks { get; set; } = true;
+
+    /// <summary>False while a test answers the requests to pull an image itself.</summary>
+    public bool PullsImages { get; init; } = true;
 
     /// <summary>For how long a task that stops has been waited for, by a clock that does not jump.</summary>
     public Func<string, TimeSpan> AwaitedFor { get; set; } = _ => TimeSpan.MaxValue;
@@ -196,7 +200,6 @@ internal sealed class ServiceWorld
             TasksOnNode = id => _tasks.Values.Where(t => t.NodeId == id),
             Now = Now,
             AwaitedFor = AwaitedFor,
-            ManagersPrefetch = () => true,
             Ids = _ids,
         });
         foreach (var task in decision.Create)
@@ -267,6 +270,11 @@ internal sealed class ServiceWorld
                     SetState(task, TaskState.Assigned);
                     moved = true;
                 }
+            }
+            else if (PullsImages && Pulls.Answered(task) is { } pulled)
+            {
+                _tasks[task.Id] = pulled;
+                moved = true;
             }
             else if (task.NodeId.Length > 0 && !task.HasEnded() && !TaskFacts.IsDown(Nodes.GetValueOrDefault(task.NodeId)))
             {

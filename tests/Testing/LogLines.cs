@@ -18,7 +18,6 @@ public sealed class LogLines : ILogger
     /// <inheritdoc />
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        ArgumentNullException.ThrowIfNull(formatter);
         All.Add(formatter(state, exception));
     }
 }

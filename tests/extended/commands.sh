@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034 # checks.txt uses the variables.
 # The variables and commands that checks.txt names.
-bin=artifacts/bin last_release=2d6ab24 format_3=092538e format_2=9e8eb36
+bin=artifacts/bin last_release=81d2715
 machine_tools='clang debootstrap dnsmasq dpkg-scanpackages jq ssh-keygen systemd-nspawn'
 # networks/real-stack/image.sh builds its image from these.
 app_tools='nginx npm redis-server traefik'
@@ -67,7 +67,7 @@ backup_uploads() {
 }
 backup_upgrade() {
   local release
-  for release in 53ae77b 8b273bb c165ff9 "$last_release"; do
+  for release in 53ae77b 8b273bb c165ff9 2d6ab24 "$last_release"; do
     with_release "$release" earlier_backups || return
   done
 }
@@ -91,7 +91,6 @@ patroni() {
   once tests/unpack-debian.sh artifacts/debian &&
     end_to_end -showLiveOutput -class '*.PatroniFailoverTests' -class '*.PatroniRecoveryTests'
 }
-backup_series() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -class '*.OldManagerTests'; }
 compose() { end_to_end -class '*.ProjectFilesTests' && tests/networks/compose.sh; }
 # Seed 74 restarts the engine under a stopped service.
 differential() {
@@ -127,17 +126,6 @@ proxy_nginx() {
   NGINX_REQUESTS=3000 "$bin"/Unit.Tests/release/Unit.Tests -failSkips \
     -class '*.NginxComparisonTests' -class '*.QuietGrpcTests'
 }
-route_guards() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -class '*.ProtectionTableTests'; }
-mixed_moves() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -class '*.MixedMoveTests'; }
-guard_upgrade() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.GuardUpgradeTests'; }
-project_upgrade() {
-  OLD_SWARMD=$1/Node/release/swarmd OLD_SWARMCTL=$1/Cli/release/swarmctl end_to_end -class '*.ProjectUpgradeTests'
-}
-bad_releases() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -method '*.ReleaseCostTests.Bad*'; }
-good_releases() {
-  OLD_SWARMD=$1/Node/release/swarmd OLD_SWARMCTL=$1/Cli/release/swarmctl \
-    end_to_end -showLiveOutput -method '*.ReleaseCostTests.Twenty*'
-}
 mixed_clients() {
   OLD_SWARMD=$1/Node/release/swarmd OLD_SWARMCTL=$1/Cli/release/swarmctl end_to_end -class '*.MixedClientTests'
 }
@@ -145,11 +133,6 @@ team_builds() {
   PATH=${PATH#/usr/sbin:} OLD_SWARMD=$1/Node/release/swarmd OLD_SWARMCTL=$1/Cli/release/swarmctl \
     end_to_end -class '*.TeamBuildTests'
 }
-addresses() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.ManagerPathTests' -class '*.LastingAddressTests'; }
-email() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -class '*.EmailTests'; }
-node_paths() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.NodePathTests'; }
-lost_agent() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.LostAgentTests'; }
-job_upgrade() { OLD_SWARMD=$1/Node/release/swarmd end_to_end -class '*.JobUpgradeTests'; }
 upgrade() {
   local new=${BUILT:-$PWD/$bin}
   OLD=$1/Node/release/swarmd NEW=$new/Node/release/swarmd SWARMCTL=$new/Cli/release/swarmctl tests/upgrade.sh
@@ -178,7 +161,6 @@ with_package() { "$@" "$PACKAGE"; }
 image() { PROGRAMS=$(dirname "$1")/linux-x64 tests/image.sh; }
 small_machines() { CORES=0.25 MEMORY=512 PROGRAMS=${1%/*}/linux-x64 tests/images/tutorial.sh; }
 kernel() { PACKAGE=$1 tests/kernel/run.sh; }
-package_upgrade() { BY_HAND=1 from_package "$1" tests/packaged/upgrade.sh "$2"; }
 native_messages() { # OLD-PACKAGE PACKAGE
   OLD_SWARMD=${1%/*}/linux-x64/swarmd TEST_SWARMD=${2%/*}/linux-x64/swarmd \
     "$bin/Silo.Tests/release/Silo.Tests" -showLiveOutput -class '*.NativeMessagesTests'

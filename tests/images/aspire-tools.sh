@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # hosts.sh and the caller set the variables.
 # Runs the aspire command on the client, in copies of examples/$example that use the NuGet package.
 # Source it after hosts.sh. The client needs an engine.
-dotnet_root=$(dirname "$(realpath "$(command -v dotnet)")") registry=127.0.0.1:25000 version=0.6.0-test$(date +%s)
+dotnet_root=$(dirname "$(realpath "$(command -v dotnet)")") registry=127.0.0.1:25000 version=0.7.0-test$(date +%s)
 export NUGET_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages} MSBUILDDISABLENODEREUSE=1 UseSharedCompilation=false ASPIRE_CLI_TELEMETRY_OPTOUT=1 DOTNET_ROOT=$dotnet_root
 
 # As with Microsoft's images, APP_UID makes a project run without root. The last release's example needs an older .NET.
@@ -52,7 +52,7 @@ pack() { # TREE VERSION
 
 # Sets old to that release's tree.
 pack_last_release() {
-  old=$("$root/tests/build-release.sh" 2d6ab24 programs)/../..
+  old=$("$root/tests/build-release.sh" 81d2715 programs)/../..
   RunAnalyzers=false dotnet build "$old/Sdk/Hosting" -c Release -v q > /dev/null
   pack "$old" "$version-old"
 }

@@ -31,11 +31,7 @@ upgrade() {
   swarm grant add 'guestbook-*' --host '*.guestbook.internal' --host '*.staging.guestbook.internal'
   swarm login create ci --stack 'guestbook-*' -d "$lab/ci" > /dev/null
   ctl context create ci --use --login "$lab/ci" "$(address 0)" > /dev/null
-  # The upgrade steps change only versions. The app host keeps its SDK and its calls of AddProject.
-  mkdir -p "$lab/moved/examples"
-  cp -r "$old/examples/guestbook" "$lab/moved/examples/"
-  sed -i 's/net10.0/net11.0/; s/13.6.5/17.0.0/' "$lab"/moved/examples/guestbook/{Directory.Build.props,*/*.csproj}
-  new_machine unchanged "$lab/moved"
+  new_machine unchanged ""
   is "a deployer deploys it again" "$(status_of aspire deploy)" "*Would change*password exists*status 0"
   is "the data is kept" "$(web 2)" "*<li>Ada</li>*"
   is "so are the password and the server" "$(password) $(tasks postgres)" "$before $database"

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Service settings that Docker Swarm lacks, on the test hosts of hosts.sh.
 #   tests/networks/settings.sh [NAME...]    without a name, all parts
-# The part "mixed" runs only with OLD_SWARMD, the path of an earlier release's swarmd.
 # shellcheck source-path=SCRIPTDIR disable=SC2317 # The parts are called by name.
 set -euo pipefail
 . "$(dirname "$0")/hosts.sh"
@@ -64,31 +63,7 @@ part_access() {
   explains never "pull policy is never"
 }
 
-part_mixed() {
-  [ -n "${OLD_SWARMD:-}" ] || { echo "  skipped: needs OLD_SWARMD"; return; }
-  local token; token=$(api 0 swarm join-token -q worker)
-  end "$lab/agent2.pid"
-  on 2 "$programs/Node/$build/swarmd" leave -d "$lab/node2" > /dev/null
-  swarm node rm --force h2 > /dev/null
-  SWARMD=$OLD_SWARMD start_agent 2 --join-addr "$(address 0):4242" --join-token "$token"
-  start_engine $user
-  engine $user swarm join --token "$token" "$(address 0):4242" > /dev/null
-  until_true 90 "an earlier release and a stock engine have joined" ready 4
-  serve db --replicas 4 -p 127.0.0.1:8001:80 -p 8004:80
-  opens 0 "$(address 2)" 8004
-  opens 0 127.0.0.1 8001
-  create shm --mode global --shm-size 1m "$image"
-  explains shm "2 nodes are not eligible.*does not support a /dev/shm size"
-  for host in 2 $user; do
-    create "pinned$host" --constraint "node.hostname==h$host" -p host_ip=127.0.0.1,published=8003,target=80,mode=host "$image"
-    explains "pinned$host" "unsupported service setting on 1 node"
-    closed 0 "$(address "$host")" 8001
-    is "h$host has no task" "$(engine "$host" ps -q)" ""
-  done
-  end "$lab/engine$user/pid"
-}
-
-[ $# -gt 0 ] || set -- ports access mixed
+[ $# -gt 0 ] || set -- ports access
 use_lab
 for part; do
   echo "== $part"

@@ -52,16 +52,8 @@ add_sites() {
 upgrade() {
   local old redis before
   pack_last_release
-  mkdir -p "$lab/earlier/examples"
-  cp -r "$root/examples/clicks" "$lab/earlier/examples/"
-  # The last release has Aspire 13, whose default Redis is older.
-  sed -i 's|Microsoft.NET.Sdk|Aspire.AppHost.Sdk/17.0.0|; /Hosting.\(AppHost\|Dotnet\)/d; s/17.0.0/13.6.5/' \
-    "$lab"/earlier/examples/clicks/*.AppHost/*.csproj
-  new_machine old "$lab/earlier" "$version-old"
+  new_machine old "" "-old"
   add_sites
-  sed -i -E -e 's|AddDotnetProject(\("\w+", "../)(\w+)|AddProject\1\2/\2.csproj|' \
-    -e "s|AddRedis\(\"redis\"\)|&.WithImageTag(\"$(sed 's/.*://' "$lab/redis.name")\")|" \
-    "$machine/clicks/Clicks.AppHost/AppHost.cs"
   deploys "the last release deploys"
   log_in own own
   redis=$(tasks redis)

@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # Upgrades three managers and a worker with "cluster upgrade", under traffic through a route to examples/counter and
 # its database, and restores a backup from before. As root.
-# Usage: [BY_HAND=1] tests/packaged/upgrade.sh OLD.deb NEW.deb
-# With BY_HAND, it runs apt on each machine instead.
+# Usage: tests/packaged/upgrade.sh OLD.deb NEW.deb
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 LAB=$(mktemp -d /tmp/packaged-XXXX)
@@ -12,44 +11,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 . "$root/tests/packaged/machines.sh"
 . "$root/tests/packaged/swarm.sh"
 . "$root/tests/packaged/release-server.sh"
-domain=counter.internal
-
-visit() { # HOST
-  on "$user" curl -fksS -m 20 --noproxy '*' --resolve "$domain:443:$(address "$1")" "https://$domain"
-}
-
-# Each visit adds a row, and prints the number of rows.
-send_traffic() {
-  local host deadline=$((SECONDS + 1200))
-  while [ -e "$lab/sending" ] && [ $SECONDS -lt $deadline ]; do
-    for host in 0 1 2 3; do
-      visit $host >> "$lab/visits" 2>> "$lab/failures" || true
-    done
-    sleep 0.2
-  done
-}
-
-containers() {
-  local host id
-  for host in 0 1 2 3; do
-    for id in $(engine $host ps -q); do
-      engine $host inspect -f '{{.Name}} {{.State.StartedAt}}' "$id"
-    done
-  done | sort
-}
-
-deploy() {
-  run_on 0 env DOMAIN=$domain DB_PASSWORD=secret swarmctl compose -f examples/counter/compose.yaml up
-}
-
-upgrade_by_hand() {
-  local host
-  for host in 0 1 2 3; do
-    install_on $host ./new.deb
-    until_true 180 "$(name_of $host) has the new version" prints "$(name_of $host)" nodes_with new.deb
-    until_true 180 "three managers" managers 3
-  done
-}
+. "$root/tests/packaged/counter.sh"
 
 # The laptop has no context.
 upgrade_from_laptop() {
@@ -87,30 +49,11 @@ restart_order() {
 
 trap 'remove_machines $?' EXIT
 old=${1:?OLD.deb} new=${2:?NEW.deb}
-create_lab
-prepare_laptop "$old" "$new"
-cp -r "$root/examples" "$lab/checkout/"
-# The earlier release has no presets, or no backups at all.
-has_backups() { dpkg --compare-versions "$(dpkg-deb -f "$old" Version)" ge 0.2.0; }
-label='swarmorleans.backup: pause'
-has_backups || label='role: database'
-sed -i "s/swarmorleans.backup: postgres/$label/" "$lab/checkout/examples/counter/compose.yaml"
-
-echo '== the earlier release'
-form_by_hand old.deb
-import_images 0 1 2 3
-swarm ingress enable
-deploy
-for host in 0 1 2 3; do
-  until_true 120 "the route works on host $host" visit $host
-done
-backed_up=''
-if has_backups; then
-  backed_up=$(visit 0)
-  mkdir "$lab/checkout/target"
-  echo secret > "$lab/checkout/password"
-  swarm backup enable /srv/checkout/target --password-file password
-fi
+serve_on_old_release "$old" "$new"
+backed_up=$(visit 0)
+mkdir "$lab/checkout/target"
+echo secret > "$lab/checkout/password"
+swarm backup enable /srv/checkout/target --password-file password
 swarm service create --name everywhere --mode global --image node:26-alpine --command sleep --args 1d --detach=false
 before=$(containers)
 is "seven containers" "$(wc -l <<< "$before")" 7
@@ -119,7 +62,7 @@ echo '== upgrade'
 touch "$lab/sending"
 send_traffic &
 traffic=$!
-if [ -n "${BY_HAND:-}" ]; then upgrade_by_hand; else upgrade_from_laptop; fi
+upgrade_from_laptop
 is_one_swarm 4
 # Longer than the grace period of a node.
 sleep 40
@@ -131,10 +74,16 @@ echo "  $(wc -l < "$lab/visits") visits were counted, $(wc -l < "$lab/failures")
 is "no container has restarted" "$(containers)" "$before"
 is "no row is lost" "$(awk '$2 <= rows { print } { rows = $2 }' "$lab/visits")" ''
 is "no request has failed" "$(cat "$lab/failures")" ''
-deploy
-is "the new client deploys the project, with its rows" "$(visit 0)" "$(awk 'END { print $1, $2 + 1 }' "$lab/visits")"
+dpkg-deb -x "$old" "$lab/checkout/old"
+deploy old/usr/bin/swarmctl
+is "the earlier client deploys the project, and restarts nothing" "$(containers)" "$before"
+sed -i 's/replicas: 2/replicas: 3/; s/PGHOST: db/&\n      EDITION: second/' \
+  "$lab/checkout/examples/counter/compose.yaml"
+deploy old/usr/bin/swarmctl
+is "it deploys a change" "$(containers | grep -vxFf <(echo "$before") | grep -c counter_web)" 3
+deploy swarmctl
+is "so does the new client, with all rows" "$(visit 0)" "$(awk 'END { print $1, $2 + 1 }' "$lab/visits")"
 
-[ "$backed_up" ] || exit 0
 echo '== a backup of the earlier release'
 swarm backup verify
 swarm backup restore counter --force

@@ -69,8 +69,7 @@ internal sealed class DumpUploader(
             return await commands.DescribeAsync(command, cancellationToken);
         }
 
-        // A manager of an earlier release names no mounts, and would never remove the files' snapshots.
-        if (command.DumpedMounts.Count == 0 || DataDirectories.Find(source.Directory) is not [var only])
+        if (DataDirectories.Find(source.Directory) is not [var only])
         {
             return null;
         }

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using System.Globalization;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Agent.Volumes;
@@ -33,7 +34,7 @@ internal sealed class WatchdogLauncher(string[] program, string engineSocket, Ti
         var watchdog = new Child(process);
         try
         {
-            var line = process.Output.ReadLineAsync(cancellationToken).AsTask();
+            var line = process.StandardOutput.ReadLineAsync(cancellationToken).AsTask();
             var hasAnswered = await Task.WhenAny(line).WithinAsync(StartTimeout, time, cancellationToken);
             if (!hasAnswered || await line != PauseWatchdog.Ready)
             {
@@ -50,18 +51,17 @@ internal sealed class WatchdogLauncher(string[] program, string engineSocket, Ti
         }
     }
 
-    private ChildProcess Start(string[] arguments)
+    private Process Start(string[] arguments)
     {
-        var start = new ProcessSpec(program[0], arguments) { Pipes = Pipes.Input | Pipes.Output };
-        start.Environment.Remove("NOTIFY_SOCKET");
-        foreach (var variable in DaemonLauncher.Variables.Select(text => text.Split('=')))
+        var start = new ProcessStartInfo(program[0], arguments)
         {
-            start.Environment[variable[0]] = variable[1];
-        }
-
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
+        DaemonLauncher.SetEnvironment(start);
         try
         {
-            return ChildProcess.Start(start);
+            return Process.Start(start)!;
         }
         catch (Win32Exception e)
         {
@@ -69,13 +69,13 @@ internal sealed class WatchdogLauncher(string[] program, string engineSocket, Ti
         }
     }
 
-    private sealed class Child(ChildProcess process) : IWatchdog
+    private sealed class Child(Process process) : IWatchdog
     {
         public void Dismiss()
         {
             try
             {
-                process.Input.Write(System.Text.Encoding.ASCII.GetBytes(PauseWatchdog.Done + "\n"));
+                process.StandardInput.BaseStream.Write(System.Text.Encoding.ASCII.GetBytes(PauseWatchdog.Done + "\n"));
             }
             catch (IOException)
             {
@@ -83,6 +83,6 @@ internal sealed class WatchdogLauncher(string[] program, string engineSocket, Ti
             }
         }
 
-        public void Dispose() => process.Dispose();
+        public void Dispose() => process.DisposeWithPipes();
     }
 }

@@ -1,6 +1,6 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using SwarmOrleans.Agent.Linux;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Agent.Docker;
 
@@ -20,14 +20,14 @@ internal sealed class SystemdHost(string systemctl, TimeProvider time) : IActiva
 
     public async Task<DockerUnits?> ShowUnitsAsync(CancellationToken cancellationToken)
     {
-        var spec = new ProcessSpec(systemctl, DockerUnits.Query) { Pipes = Pipes.Output | Pipes.Error };
-        var options = new RunOptions { Timeout = Timeout, Time = time, Kill = KillScope.Child };
+        using var limit = new CancellationTokenSource(Timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            var result = await ChildProcess.RunAsync(spec, options, cancellationToken);
-            return result.ExitCode == 0 ? new DockerUnits(result.Output) : null;
+            var result = await Process.RunAndCaptureTextAsync(systemctl, DockerUnits.Query, either.Token);
+            return result.ExitStatus.ExitCode == 0 ? new DockerUnits(result.StandardOutput) : null;
         }
-        catch (Exception e) when (e is Win32Exception or TimeoutException)
+        catch (Exception e) when (e is Win32Exception || limit.IsCancellationRequested)
         {
             return null;
         }

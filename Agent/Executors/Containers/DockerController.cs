@@ -247,9 +247,9 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
         ? new ContainerStatus { ContainerId = container.ID, Pid = (int)(container.State?.Pid ?? 0), ExitCode = (int)(container.State?.ExitCode ?? 0) }
         : null;
 
-    public async Task<PortStatus?> GetPortsAsync(CancellationToken cancellationToken) => !HostPorts.Of(task).Any() ? null : overlay?.IsMacvlan == true
-        ? new PortStatus { Ports = { HostPorts.Of(task) } }
-        : ContainerPorts.StatusOf((await InspectAsync(cancellationToken))?.NetworkSettings?.Ports);
+    public async Task<PortStatus?> GetPortsAsync(CancellationToken cancellationToken) => HostPorts.Of(task).Any()
+        ? ContainerPorts.StatusOf((await InspectAsync(cancellationToken))?.NetworkSettings?.Ports)
+        : null;
 
     public IAsyncEnumerable<LogMessage> ReadLogsAsync(
         LogSubscriptionOptions options, CancellationToken cancellationToken)

@@ -18,7 +18,6 @@ public sealed partial class DockerExecutor
         TimeProvider time,
         ILogger logger)
     {
-        ArgumentNullException.ThrowIfNull(volumes);
         var containers = new DockerBackupContainers(_engine.Client, disablesExec);
         _taskContainers = containers;
         var watchdogs = new WatchdogLauncher(DaemonLauncher.ProgramLine(), engineSocket, time);

@@ -55,14 +55,12 @@ public sealed partial class DockerExecutor : IEngineHealth
     /// <inheritdoc />
     public bool HaveStopped(IReadOnlyCollection<string> containerIds)
     {
-        ArgumentNullException.ThrowIfNull(containerIds);
         return _isLocal && ContainerProcesses.AreVisible() && !ContainerProcesses.AnyRuns("/proc", containerIds);
     }
 
     /// <summary>Waits for work that needs the engine, unless that is unresponsive. The work goes on.</summary>
     public async Task UnlessUnresponsiveAsync(Task work)
     {
-        ArgumentNullException.ThrowIfNull(work);
         var outage = Connection.Outage;
         try
         {

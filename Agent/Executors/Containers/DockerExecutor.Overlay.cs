@@ -8,8 +8,6 @@ namespace SwarmOrleans.Agent.Executors;
 /// <content>Connects the engine with the node's overlay networking.</content>
 public sealed partial class DockerExecutor
 {
-    private static readonly TimeSpan ConversionInterval = TimeSpan.FromSeconds(3);
-
     private OverlayNetworking? Overlay => _engine.Networks.Overlay;
 
     /// <summary>Starts overlay networking, if the host allows it. Call it before the first controller is created.</summary>
@@ -18,7 +16,6 @@ public sealed partial class DockerExecutor
     /// <param name="cancellationToken">Cancels the start.</param>
     public async Task UseOverlayAsync(OverlayNetworking overlay, IEnumerable<SwarmTask> tasks, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(overlay);
         _engine.Networks.Overlay = overlay;
         if (await AwaitOwnContainerAsync(overlay.Time, cancellationToken) is { } self)
         {
@@ -27,7 +24,6 @@ public sealed partial class DockerExecutor
 
         overlay.Adopt(tasks);
         await overlay.OfferAsync(cancellationToken);
-        _ = ConvertAsync(overlay);
     }
 
     /// <summary>Removes the engine's overlay networks, the network daemon and the router, unless they are another agent's.</summary>
@@ -36,8 +32,7 @@ public sealed partial class DockerExecutor
     /// <returns>The networks that stay.</returns>
     public async Task<IReadOnlyList<string>> RemoveOverlayAsync(OverlayNetworking overlay, bool disconnects)
     {
-        ArgumentNullException.ThrowIfNull(overlay);
-        if (!(File.Exists(overlay.Files.Snapshot) || overlay.Macvlan is not null) || !overlay.TryHoldHost())
+        if (!File.Exists(overlay.Files.Snapshot) || !overlay.TryHoldHost())
         {
             return [];
         }
@@ -61,16 +56,6 @@ public sealed partial class DockerExecutor
             {
                 await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
             }
-        }
-    }
-
-    // An error here recurs when a task is prepared, and is reported in its status.
-    private async Task ConvertAsync(OverlayNetworking overlay)
-    {
-        while (overlay.Macvlan is not null)
-        {
-            await Task.WhenAny(_engine.Networks.TryConvertAsync());
-            await Task.Delay(ConversionInterval, overlay.Time, overlay.Stopping);
         }
     }
 }

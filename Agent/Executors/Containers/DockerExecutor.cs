@@ -104,7 +104,6 @@ public sealed partial class DockerExecutor : IExecutor
     /// <inheritdoc />
     public ITaskController CreateController(SwarmTask task, ITaskFiles files)
     {
-        ArgumentNullException.ThrowIfNull(task);
         if (task.IsGuestRange() && Overlay is { } overlay)
         {
             return new AttachableNetworkController(task, _engine, _engine.Networks, overlay);

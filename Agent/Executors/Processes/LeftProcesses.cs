@@ -21,7 +21,6 @@ public static partial class LeftProcesses
         ILogger logger,
         CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(database);
         if (!Directory.Exists(directory))
         {
             return;

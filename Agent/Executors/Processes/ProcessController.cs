@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Agent.Exec;
@@ -6,7 +7,6 @@ using SwarmOrleans.Agent.Linux;
 using SwarmOrleans.Agent.Routes;
 using SwarmOrleans.Agent.Secrets;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Agent.Executors;
 
@@ -20,6 +20,9 @@ internal sealed class ProcessController(
     NodeRouting routing,
     TimeProvider time) : ITaskController
 {
+    // The shim must be no child of the agent, or it would end with the agent's process tree.
+    private static readonly string[] InBackground = ["/bin/sh", "-c", "\"$@\" &", "sh"];
+
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan DefaultGrace = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
@@ -212,7 +215,7 @@ internal sealed class ProcessController(
 
     private static UnixUser? UserOf(ContainerSpec spec) => spec.User.Length > 0 ? UnixUsers.Parse(spec.User) : UnixUsers.Nobody;
 
-    private ProcessSpec CommandOf(ContainerSpec spec, string[] script)
+    private ProcessStartInfo CommandOf(ContainerSpec spec, string[] script)
     {
         var user = UserOf(spec);
         string[] shim =
@@ -221,7 +224,10 @@ internal sealed class ProcessController(
             user is null ? "" : $"{Spell(user.User)}:{Spell(user.Group)}",
             spec.Groups.Count == 0 ? "--clear-groups" : $"--groups={string.Join(',', spec.Groups.Select(g => Spell(UnixUsers.ParseGroup(g))))}",
         ];
-        var start = new ProcessSpec("setsid", [.. shim, .. spec.Command, .. spec.Args]);
+        var start = new ProcessStartInfo(shim[0], [.. shim[1..], .. spec.Command, .. spec.Args])
+        {
+            StartDetached = true,
+        };
         if (user is not null)
         {
             start.Environment["HOME"] = user.Home;
@@ -246,7 +252,7 @@ internal sealed class ProcessController(
             File.WriteAllText(Path.Combine(directory, draft), new string(' ', 16));
         }
 
-        var start = CommandOf(_spec, ["--fork", "/bin/sh", "-c", ShimScript.Text, "shim", directory]);
+        var start = CommandOf(_spec, [.. InBackground, "/bin/sh", "-c", ShimScript.Text, "shim", directory]);
         if (User is { } user)
         {
             Give("stdout", user);
@@ -255,8 +261,7 @@ internal sealed class ProcessController(
 
         try
         {
-            using var process = ChildProcess.Start(start);
-            process.WaitForExit();
+            Process.Run(start);
         }
         catch (System.ComponentModel.Win32Exception e)
         {
@@ -273,7 +278,7 @@ internal sealed class ProcessController(
     }
 
     private static void AddDirectory(
-        ProcessSpec start, string variable, string directory, IReadOnlyList<TaskFile> content)
+        ProcessStartInfo start, string variable, string directory, IReadOnlyList<TaskFile> content)
     {
         if (content.Count > 0)
         {

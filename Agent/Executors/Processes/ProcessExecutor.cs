@@ -35,7 +35,6 @@ public sealed class ProcessExecutor(string directory, string hostname, TimeProvi
     /// <inheritdoc />
     public ITaskController CreateController(SwarmTask task, ITaskFiles files)
     {
-        ArgumentNullException.ThrowIfNull(task);
         var spec = task.Spec?.Container ?? throw new TaskException("the process executor runs container specs only");
         if (spec.Command.Count == 0 && spec.Args.Count == 0)
         {

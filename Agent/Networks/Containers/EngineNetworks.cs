@@ -40,15 +40,8 @@ internal sealed class EngineNetworks(DockerClient client, Func<System.Version> a
         }
 
         await Task.WhenAll(task.Networks.Select(n => n.Network).Where(n => LocalNetwork.IsOverlay(n) && n.Spec.Attachable).Select(AwaitRangeAsync));
-        await TryConvertAsync();
         await InTurnAsync(async () =>
         {
-            if (Overlay?.Macvlan is not null && task.Networks.Any(LocalTask.IsOverlay))
-            {
-                endpoints = MacvlanContainers.EndpointsOf(task);
-                MacvlanContainers.Adapt(container, task);
-            }
-
             foreach (var endpoint in endpoints.Where(e => e.Network?.IsPredefined() != true))
             {
                 await (endpoint.Network is { } network ? EnsureAsync(network, needsRange: false) : EnsureGatewayBridgeAsync());
@@ -87,11 +80,6 @@ internal sealed class EngineNetworks(DockerClient client, Func<System.Version> a
     /// <exception cref="TaskException">Containers still use an outdated copy.</exception>
     public Task EnsureAttachableAsync(Network network) => InTurnAsync(() => EnsureAsync(network, needsRange: true));
 
-    /// <summary>Converts the node from macvlan, if no container prevents it.</summary>
-    public Task TryConvertAsync() => Overlay is { Macvlan: not null, Refusal: "" } overlay
-        ? InTurnAsync(() => overlay.Macvlan is null ? Task.CompletedTask : MacvlanContainers.TryConvertAsync(client, overlay))
-        : Task.CompletedTask;
-
     /// <summary>After the task's container is gone, removes those of its networks that no other container is on.</summary>
     public async Task RemoveAsync(SwarmTask task)
     {
@@ -121,7 +109,7 @@ internal sealed class EngineNetworks(DockerClient client, Func<System.Version> a
     public async Task<List<string>> RemoveOverlaysAsync(bool disconnects)
     {
         var used = new List<string>();
-        foreach (var network in (await client.Networks.ListNetworksAsync()).Where(n => n.Driver == HostNames.Driver || MacvlanContainers.IsCopy(n)))
+        foreach (var network in (await client.Networks.ListNetworksAsync()).Where(n => n.Driver == HostNames.Driver))
         {
             foreach (var container in disconnects ? (await client.ListContainersOnAsync(network.Name)).Where(c => c.IsActive()) : [])
             {
@@ -167,11 +155,7 @@ internal sealed class EngineNetworks(DockerClient client, Func<System.Version> a
     {
         var wanted = ContainerNetworks.CopyOf(network, _ranges.TryGetValue(network.Id, out var range) ? range : null);
         var isOverlay = LocalNetwork.IsOverlay(network);
-        if (isOverlay && Overlay!.Macvlan is { } devices)
-        {
-            MacvlanContainers.Adapt(wanted, LocalNetwork.Of(network), devices);
-        }
-        else if (isOverlay && !network.Spec.Internal)
+        if (isOverlay && !network.Spec.Internal)
         {
             await EnsureGatewayBridgeAsync();
         }

@@ -11,9 +11,6 @@ internal sealed class TaskOverlay(LocalTask task, OverlayNetworking overlay)
     // The container can write its hosts file.
     private const int MaxHostsFile = 32 << 10;
 
-    /// <summary>True where the router publishes host-mode ports in place of the engine.</summary>
-    public bool IsMacvlan => overlay.Macvlan is not null;
-
     /// <summary>Null for a task that has ended or has no overlay network.</summary>
     /// <exception cref="TaskException">One of its networks cannot be used on this node.</exception>
     public static TaskOverlay? Join(SwarmTask task, OverlayNetworking? overlay) => overlay?.Join(task) is { } local ? new TaskOverlay(local, overlay) : null;
@@ -32,7 +29,7 @@ internal sealed class TaskOverlay(LocalTask task, OverlayNetworking overlay)
     /// <summary>Completes the networking of the container after its start. One that has exited needs nothing.</summary>
     public async Task AttachAsync(Func<Task<ContainerInspectResponse>> inspect, CancellationToken cancellationToken)
     {
-        if (IsMacvlan || await inspect() is not { State: { Running: true } state, NetworkSettings: { } settings } container)
+        if (await inspect() is not { State: { Running: true } state, NetworkSettings: { } settings } container)
         {
             return;
         }
@@ -55,7 +52,7 @@ internal sealed class TaskOverlay(LocalTask task, OverlayNetworking overlay)
     /// <summary>Where the ingress interface delivers the connections of proxies; null if they do not use it.</summary>
     public IPAddress? ProxyTargetOf(ContainerInspectResponse container)
     {
-        var usesInterface = !IsMacvlan && task.Source.Endpoint?.Spec?.RouteTransport == RouteTransport.Overlay;
+        var usesInterface = task.Source.Endpoint?.Spec?.RouteTransport == RouteTransport.Overlay;
         return usesInterface && OwnAddress(container) is { } own ? IPAddress.Parse(Subnet.Format(own)) : null;
     }
 

@@ -13,12 +13,6 @@ internal sealed class DaemonConfig
     /// <summary>The overlay networks of this node, in DNS search order.</summary>
     public List<DaemonNetwork> Networks { get; set; } = [];
 
-    /// <summary>Changes whenever the router's namespace may have been recreated; empty while there is no router.</summary>
-    public string RouterEpoch { get; set; } = "";
-
-    /// <summary>The containers of an unconverted node, by address.</summary>
-    public Dictionary<string, MacvlanClient> MacvlanClients { get; set; } = [];
-
     /// <summary>A changed copy.</summary>
     public DaemonConfig With(List<DnsChange> changes)
     {
@@ -49,9 +43,6 @@ internal sealed class DaemonNetwork
 
     /// <summary>Container names by address, without appended changes. <see cref="NameOf"/> has those.</summary>
     public Dictionary<string, string> Pointers { get; set; } = [];
-
-    /// <summary>Router addresses of the nodes that need <see cref="StandaloneNameQueries"/>.</summary>
-    public string[] PolledNodes { get; set; } = [];
 
     /// <summary>Null if the lower-case name has none.</summary>
     public string[]? AddressesOf(string name)
@@ -89,7 +80,6 @@ internal sealed class DaemonNetwork
         var copy = (DaemonNetwork)MemberwiseClone();
         copy._changedNames = names;
         copy._changedPointers = (_changedPointers ?? []).SetItems(change.Pointers);
-        copy.PolledNodes = change.PolledNodes ?? PolledNodes;
         return copy;
     }
 

@@ -1,4 +1,5 @@
-using SwarmOrleans.Utilities.Processes;
+using System.Diagnostics;
+using SwarmOrleans.Agent.Linux;
 
 namespace SwarmOrleans.Agent.Networks;
 
@@ -30,6 +31,16 @@ internal sealed class DaemonLauncher(NetworkFiles files, IShell shell) : IDaemon
 
     public static string[] CommandLineOf(NetworkFiles files) => [.. ProgramLine(), NetworkDaemon.Command, NetworkDaemon.StateOption, files.StateDirectory, NetworkDaemon.ExitOption];
 
+    /// <summary>Prepares the variables of a small copy of this program that systemd does not supervise.</summary>
+    public static void SetEnvironment(ProcessStartInfo start)
+    {
+        start.Environment.Remove("NOTIFY_SOCKET");
+        foreach (var variable in Variables.Select(text => text.Split('=')))
+        {
+            start.Environment[variable[0]] = variable[1];
+        }
+    }
+
     public Task StartAsync(CancellationToken cancellationToken)
     {
         if (!string.IsNullOrEmpty(_unit))
@@ -37,10 +48,9 @@ internal sealed class DaemonLauncher(NetworkFiles files, IShell shell) : IDaemon
             return shell.RunAsync("systemctl start -- \"$SWARMD_NETWORK_UNIT\"\n", cancellationToken);
         }
 
-        // In a session of its own it does not get the terminal's Ctrl-C.
-        const string Detach = """exec setsid env -u NOTIFY_SOCKET "$@" </dev/null >>"$0" 2>&1""";
-        string[] arguments = ["-c", Detach, files.DaemonLog, .. Variables, .. _commandLine];
-        ChildProcess.Start(new ProcessSpec("/bin/sh", arguments) { WorkingDirectory = "/" }).Dispose();
+        var start = new ProcessStartInfo(_commandLine[0], _commandLine[1..]);
+        SetEnvironment(start);
+        DetachedProcess.Start(start, files.DaemonLog).Dispose();
         return Task.CompletedTask;
     }
 }

@@ -8,7 +8,6 @@ internal sealed class DaemonPlan
     private readonly RouterSelf _self;
     private readonly List<LocalNetwork> _networks;
     private readonly Dictionary<string, DnsRecords> _records;
-    private readonly Dictionary<string, MacvlanClient> _macvlanClients;
 
     private DaemonPlan(IReadOnlyCollection<LocalTask> tasks, RouterSelf self)
     {
@@ -16,7 +15,6 @@ internal sealed class DaemonPlan
         _self = self;
         _networks = [.. networks.OrderBy(n => n.IsInternal).ThenBy(n => n.Name, StringComparer.Ordinal)];
         _records = _networks.ToDictionary(n => n.Id, n => new DnsRecords(n));
-        _macvlanClients = self.IsMacvlan ? MacvlanClient.Of(tasks) : [];
     }
 
     /// <summary>The whole plan. Pure.</summary>
@@ -57,11 +55,6 @@ internal sealed class DaemonPlan
         {
             _records.GetValueOrDefault(address.NetworkId)?.CountTask(view, address, count);
         }
-
-        if (StandaloneNameQueries.NeedsPolling(view) && view.Node!.Number != _self.Number)
-        {
-            _records.GetValueOrDefault(view.Task.Addresses[0].NetworkId)?.CountPolledNode(view.Node.Number, count);
-        }
     }
 
     /// <summary>The changes since the last call; none at the first.</summary>
@@ -70,12 +63,10 @@ internal sealed class DaemonPlan
     public DaemonConfig ToConfig()
     {
         var config = ForBoot();
-        config.MacvlanClients = _macvlanClients;
         foreach (var network in config.Networks)
         {
             network.Names = _records[network.Id].Names;
             network.Pointers = _records[network.Id].Pointers;
-            network.PolledNodes = _records[network.Id].PolledNodes;
         }
 
         return config;

@@ -21,7 +21,6 @@ public sealed class NetworkDaemon
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly EndpointTable _endpoints = new(HostNames.EndpointsFile);
     private readonly DaemonConfigReader _config;
-    private readonly MacvlanDns _macvlan;
     private readonly OverlayDriver _driver;
     private string _lastError = "";
 
@@ -29,7 +28,6 @@ public sealed class NetworkDaemon
     {
         _time = time;
         _config = new DaemonConfigReader(HostNames.ConfigFile, files.BootConfig, Log);
-        _macvlan = new MacvlanDns(_config.Read, time);
         _driver = new OverlayDriver(
             _config.Read,
             _endpoints,
@@ -64,7 +62,6 @@ public sealed class NetworkDaemon
 
     private async Task ServeAsync(NetworkFiles files, bool exitsWithState)
     {
-        await LogFailureAsync(() => MacvlanDevices.RestoreAsync(files.MacvlanDevices, _shell));
         _ = LogFailureAsync(_driver.ResumeAsync);
         using var listener = Listen();
         var ended = Task.WhenAny(AcceptAsync(listener), _stopped.Task).Unwrap();
@@ -77,7 +74,7 @@ public sealed class NetworkDaemon
                 throw new NetworkException($"{HostNames.DriverSocket} was deleted");
             }
 
-            await LogFailureAsync(() => Task.WhenAll(Task.Run(_macvlan.FollowRouter), _driver.MaintainAsync()));
+            await LogFailureAsync(_driver.MaintainAsync);
             await ended.WaitAsync(MaintenanceInterval, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -152,7 +149,7 @@ public sealed class NetworkDaemon
     {
         var attached = _endpoints.All.FindAll(e => e.SandboxKey == sandboxKey);
         var networks = _config.Read().Networks.FindAll(n => attached.Exists(e => e.NetworkId == n.Id));
-        return _macvlan.FindOrPollAsync(question, networks, attached.FirstOrDefault()?.Stack ?? "");
+        return Task.FromResult(DnsLookup.Find(question, networks, attached.FirstOrDefault()?.Stack ?? ""));
     }
 
     private async Task<string?> LogFailureAsync(Func<Task> work)

@@ -13,7 +13,4 @@ internal sealed class DnsChange
 
     /// <summary>Container names by address; null for an address that has lost its name.</summary>
     public Dictionary<string, string?> Pointers { get; set; } = [];
-
-    /// <summary>Replaces <see cref="DaemonNetwork.PolledNodes"/> unless it is null.</summary>
-    public string[]? PolledNodes { get; set; }
 }

@@ -7,16 +7,12 @@ internal sealed class DnsRecords(LocalNetwork network)
 {
     private readonly DnsNames _names = new();
     private readonly Claims<string, string> _pointers = new();
-    private readonly Claims<string, string> _polled = new();
 
     /// <summary>Addresses by lower-case name.</summary>
     public Dictionary<string, string[]> Names => _names.ToDictionary();
 
     /// <summary>Container names by address.</summary>
     public Dictionary<string, string> Pointers => _pointers.Keys.ToDictionary(a => a, a => _pointers.Find(a)!);
-
-    /// <inheritdoc cref="DaemonNetwork.PolledNodes"/>
-    public string[] PolledNodes => [.. _polled.Keys.Order(StringComparer.Ordinal)];
 
     public void CountVip(NetworkService service, string address, int count) =>
         _names.Count(service.Name, address, NameRank.Service, count);
@@ -54,16 +50,12 @@ internal sealed class DnsRecords(LocalNetwork network)
         }
     }
 
-    public void CountPolledNode(uint number, int count) =>
-        _polled.Count(network.IsEncrypted ? Mesh.EncryptedHop(number) : Mesh.Hop(number), "", count);
-
     /// <summary>The change since the last call; null if there is none, and at the first.</summary>
     public DnsChange? TakeChange()
     {
         var names = _names.TakeChanges();
         var pointers = _pointers.TakeChanges();
-        var polled = _polled.TakeChanges();
-        if (names.Count + pointers.Count + polled.Count == 0)
+        if (names.Count + pointers.Count == 0)
         {
             return null;
         }
@@ -74,7 +66,6 @@ internal sealed class DnsRecords(LocalNetwork network)
             Added = ByName(names, 1),
             Removed = ByName(names, -1),
             Pointers = pointers.ToDictionary(p => p.Key, p => p.New),
-            PolledNodes = polled.Count > 0 ? PolledNodes : null,
         };
     }
 

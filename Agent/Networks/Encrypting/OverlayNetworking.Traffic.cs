@@ -31,7 +31,6 @@ public sealed partial class OverlayNetworking
     /// <summary>Confirms a phase to the leader, and tests the paths that the next one needs.</summary>
     public async Task<TrafficReport> CheckTrafficAsync(TrafficCheck check, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(check);
         var report = new TrafficReport();
         if (!await UntilAsync(() => ObstacleTo(check.Phase).Length == 0, cancellationToken))
         {

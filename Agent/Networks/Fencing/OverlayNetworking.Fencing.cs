@@ -9,7 +9,7 @@ public sealed partial class OverlayNetworking
     public async Task<Way?> ProbeNodeAsync(string nodeId, CancellationToken cancellationToken)
     {
         var node = _state.Read((state, _) => state.Nodes.GetValueOrDefault(nodeId));
-        return node is { AnswersProbes: true } ? await ProbeRouterAsync(node.Number, cancellationToken) : null;
+        return node is not null ? await ProbeRouterAsync(node.Number, cancellationToken) : null;
     }
 
     private async Task<bool> AnswersAsync(uint number, CancellationToken cancellationToken) =>

@@ -23,9 +23,6 @@ internal sealed class NetworkFiles(string stateDirectory)
     /// <summary>The private key of the node's path probes.</summary>
     public string PathKey => Path.Combine(Directory, "path-key");
 
-    /// <summary>Exists until the node is converted from macvlan.</summary>
-    public string MacvlanDevices => Path.Combine(Directory, "network-devices");
-
     /// <summary>See <see cref="Networks.InheritedPorts"/>.</summary>
     public string InheritedPorts => Path.Combine(Directory, "inherited-ports");
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Agent.Networks;
@@ -26,22 +27,30 @@ internal sealed class Shell(string keyFile = "") : IShell
 
     public async Task<string> RunAsync(string script, CancellationToken cancellationToken)
     {
-        var start = new ProcessSpec("/bin/sh", ["-e"]) { Pipes = Pipes.All };
+        var start = new ProcessStartInfo("/bin/sh", ["-e"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         start.Environment["so"] = HostNames.Router;
         start.Environment["wg"] = HostNames.WireGuardDevice;
         start.Environment["key"] = keyFile;
         start.Environment["PATH"] = SystemPath;
 
         // A script is never interrupted: that would leave the router half configured.
-        var result = await ChildProcess.RunAsync(start, new RunOptions { Input = script }, CancellationToken.None);
-        var error = result.Error.Trim().ReplaceLineEndings("; ");
-        if (result.ExitCode != 0)
+        using var shell = Process.Start(start)!;
+        var input = shell.CompleteInputAsync(script, CancellationToken.None);
+        var (output, errors) = await shell.ReadAllTextAsync(CancellationToken.None);
+        await Task.WhenAll(input, shell.WaitForExitAsync(CancellationToken.None));
+        var error = errors.Trim().ReplaceLineEndings("; ");
+        if (shell.ExitCode != 0)
         {
             throw new NetworkException(
-                error.Length > 0 ? error[..Math.Min(error.Length, MaxError)] : $"exit code {result.ExitCode}");
+                error.Length > 0 ? error[..Math.Min(error.Length, MaxError)] : $"exit code {shell.ExitCode}");
         }
 
         cancellationToken.ThrowIfCancellationRequested();
-        return result.Output;
+        return output;
     }
 }

@@ -1,8 +1,8 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using System.Globalization;
 using SwarmOrleans.Agent.Linux;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Agent.Networks;
 
@@ -50,16 +50,15 @@ internal sealed class HostSockets(TimeProvider time) : IHostSockets
 
     public async Task<IReadOnlyList<SocketUnit>> ListUnitsAsync(CancellationToken cancellationToken)
     {
-        var spec = new ProcessSpec("systemctl", ["list-sockets", "--no-legend", "--no-pager", "--full"])
-        {
-            Pipes = Pipes.Output | Pipes.Error,
-        };
-        var options = new RunOptions { Timeout = SystemdTimeout, Time = time, Kill = KillScope.Child };
+        string[] arguments = ["list-sockets", "--no-legend", "--no-pager", "--full"];
+        using var limit = new CancellationTokenSource(SystemdTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            return SocketUnit.Parse((await ChildProcess.RunAsync(spec, options, cancellationToken)).Output);
+            var result = await Process.RunAndCaptureTextAsync("systemctl", arguments, either.Token);
+            return SocketUnit.Parse(result.StandardOutput);
         }
-        catch (Exception e) when (e is Win32Exception or TimeoutException)
+        catch (Exception e) when (e is Win32Exception || limit.IsCancellationRequested)
         {
             return [];
         }

@@ -7,7 +7,7 @@ namespace SwarmOrleans.Agent.Networks;
 /// <summary>The paths that are kept with a node's item. Pure.</summary>
 internal static class NodePaths
 {
-    /// <summary>Nodes of earlier releases answer no path probes, and are reached at their one address.</summary>
+    /// <summary>A node without a key for path probes is reached at its one address.</summary>
     public static bool FindsPaths(this NetworkNode node) => !node.PathKey.IsEmpty;
 
     public static int PortOf(this NetworkNode node, bool isTunnel) =>

@@ -14,17 +14,15 @@ internal sealed class BackendRemoval : IDisposable
     public const int Port = 4790;
 
     private const byte Query = (byte)'?', Failed = (byte)'!', Removed = (byte)'=';
-
-    // Agents of 0.1.0 ignore it, and follow the managers. They would never take a failed task back.
     private const byte Exited = (byte)'-';
     private const byte Restarted = (byte)'+';
     private const byte Readmitted = (byte)'#';
     private const byte Busy = (byte)'~';
 
-    // It asks whether a dropped task runs. Agents before 0.6.0 ignore it.
+    // It asks whether a dropped task runs.
     private const byte Inquiry = (byte)'*';
 
-    // It carries a node's id. Agents that do not probe ignore it, since they could not tell when it has ended.
+    // It carries a node's id.
     private const byte ShuttingDown = (byte)'>';
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(2), RetryInterval = TimeSpan.FromMilliseconds(50);

@@ -9,9 +9,6 @@ namespace SwarmOrleans.Agent.Networks;
 /// <summary>Checks that small and MTU-sized packets reach another node's router, on the path that containers' packets take.</summary>
 internal sealed class LinkProbe : IDisposable
 {
-    /// <summary>UDP port in each router.</summary>
-    public const int Port = 4792;
-
     /// <summary>The first byte of a reply. The next ones repeat the request.</summary>
     public const byte Reply = (byte)'=';
 
@@ -29,7 +26,7 @@ internal sealed class LinkProbe : IDisposable
     private readonly ConcurrentDictionary<ulong, Exchange> _exchanges = [];
     private ulong _last;
 
-    /// <param name="socket">At <see cref="Port"/>. It must not fragment, or large probes would pass where containers' packets do not.</param>
+    /// <param name="socket">It must not fragment, or large probes would pass where containers' packets do not.</param>
     /// <param name="time">Clock.</param>
     public LinkProbe(IPeerSocket socket, TimeProvider time)
     {
@@ -90,21 +87,15 @@ internal sealed class LinkProbe : IDisposable
         {
             if (received.Message.Length >= MinMessage)
             {
-                await HandleAsync(received.Message[..MinMessage], received.Node);
+                Handle(received.Message);
             }
         }
     }
 
-    // The reply is small: the other node probes the opposite direction itself.
-    private async Task HandleAsync(byte[] message, string from)
+    private void Handle(byte[] message)
     {
-        if (message[0] == Request)
-        {
-            message[0] = Reply;
-            await _socket.SendAsync(message, from);
-        }
-        else if (message[0] == Reply && _exchanges.TryGetValue(BinaryPrimitives.ReadUInt64BigEndian(message.AsSpan(1)), out var exchange)
-            && message[MinMessage - 1] is < Tries and var number)
+        var exchange = _exchanges.GetValueOrDefault(BinaryPrimitives.ReadUInt64BigEndian(message.AsSpan(1)));
+        if (exchange is not null && message[0] == Reply && message[MinMessage - 1] is < Tries and var number)
         {
             exchange.Replied.TrySetResult(_time.GetElapsedTime(exchange.SentAt[number]));
         }

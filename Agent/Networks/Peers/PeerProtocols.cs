@@ -11,21 +11,16 @@ internal sealed class PeerProtocols : IDisposable
     {
         using var router = NetworkNamespace.Open(HostNames.RouterPath);
         Removal = new BackendRemoval(new PeerSocket(router, BackendRemoval.Port), time, withdraw) { Readmit = readmit };
-        Links = new LinkProbe(new PeerSocket(router, LinkProbe.Port), time);
         Probes = new ProbeSocket(router);
     }
 
     public BackendRemoval Removal { get; }
-
-    /// <summary>For nodes of earlier releases, whose kernels do not answer probes.</summary>
-    public LinkProbe Links { get; }
 
     public ProbeSocket Probes { get; }
 
     public void Dispose()
     {
         Removal.Dispose();
-        Links.Dispose();
         Probes.Dispose();
     }
 }

@@ -12,7 +12,6 @@ internal sealed class OverlayPlanner
     private readonly NetworkState _state;
     private readonly string _nodeId;
     private readonly HostLink _link;
-    private readonly MacvlanDevices? _macvlan;
     private readonly RouterConfig? _router;
     private readonly DaemonPlan? _daemon;
     private readonly HashSet<LocalNetwork> _networks;
@@ -27,14 +26,12 @@ internal sealed class OverlayPlanner
     private ImmutableDictionary<string, Avoidance> _avoided = ImmutableDictionary<string, Avoidance>.Empty;
 
     /// <inheritdoc cref="RouterPlan.Of"/>
-    public OverlayPlanner(
-        NetworkState state, IReadOnlyCollection<LocalTask> tasks, string nodeId, HostLink link, MacvlanDevices? macvlan)
+    public OverlayPlanner(NetworkState state, IReadOnlyCollection<LocalTask> tasks, string nodeId, HostLink link)
     {
         _state = state;
         _nodeId = nodeId;
         _link = link;
-        _macvlan = macvlan;
-        _router = RouterPlan.Of(state, tasks, nodeId, link, macvlan);
+        _router = RouterPlan.Of(state, tasks, nodeId, link);
         _daemon = _router is null ? null : DaemonPlan.Of(state, tasks, _router.Self);
         _networks = [.. LocalTask.NetworksOf(tasks)];
         _nodes = new Dictionary<string, NetworkNode>(state.Nodes);
@@ -64,16 +61,15 @@ internal sealed class OverlayPlanner
     };
 
     /// <summary>False if an input has changed on which the claims of all items depend.</summary>
-    public bool CanFollow(
-        ChangedIds changed, IReadOnlyCollection<LocalTask> tasks, HostLink link, MacvlanDevices? macvlan)
+    public bool CanFollow(ChangedIds changed, IReadOnlyCollection<LocalTask> tasks, HostLink link)
     {
-        if (changed.Nodes.Contains(_nodeId) || link != _link || macvlan != _macvlan)
+        if (changed.Nodes.Contains(_nodeId) || link != _link)
         {
             return false;
         }
 
         return _local.SequenceEqual(tasks, ReferenceEqualityComparer.Instance)
-            || (macvlan is null && _networks.SetEquals(LocalTask.NetworksOf(tasks)));
+            || _networks.SetEquals(LocalTask.NetworksOf(tasks));
     }
 
     /// <summary>The next plan. The work depends on the changed items, their tasks and the local tasks only.</summary>

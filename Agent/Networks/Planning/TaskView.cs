@@ -21,13 +21,13 @@ internal readonly record struct TaskView(
         var service = state.Services.GetValueOrDefault(task.ServiceId);
         var isServed = service is not null && state.IsServed(service.Id);
         var node = state.Nodes.GetValueOrDefault(task.NodeId);
-        var avoidance = node?.AnswersProbes == true ? state.AvoidanceOf(node.Id) : default;
+        var avoidance = node is not null ? state.AvoidanceOf(node.Id) : default;
 
         // Its node is DOWN a moment before it is marked as lost.
         var isLost = task.IsLost || (task.IsOpen && node?.IsDown == true);
         return new TaskView(task, node, service, isServed, avoidance)
         {
-            IsKept = isLost && service is not null && node?.AnswersProbes == true && state.AllFenceLostTasks,
+            IsKept = isLost && service is not null && node is not null,
         };
     }
 

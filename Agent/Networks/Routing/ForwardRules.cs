@@ -4,21 +4,21 @@ namespace SwarmOrleans.Agent.Networks;
 internal static class ForwardRules
 {
     private static readonly string[] RoutingMesh = ["-o so-up -m conntrack --ctstate DNAT,ESTABLISHED,RELATED", "-i so-up -m conntrack --ctstate ESTABLISHED,RELATED"];
-    private static readonly string[] All = [.. RoutingMesh, .. MacvlanRouting.ReleasedForwardRules];
 
-    public static string Remove => Delete(All);
+    // Version 0.1.0 has put these before DOCKER-USER, and they last until a reboot.
+    private static readonly string[] Outdated = ["-i so-up", "-o so-up"];
+
+    public static string Remove => Delete([.. RoutingMesh, .. Outdated]);
 
     /// <summary>Fails if the kernel lacks the rules' matches. For a temporary network namespace.</summary>
     public static string Probe => ForEach(RoutingMesh.Take(1), "iptables -w -A FORWARD $rule");
 
     /// <summary>Inserts missing rules directly after the jump to DOCKER-USER, so that the operator's rules come first.</summary>
-    public static string Ensure(RouterSelf self) => ForEach(Needed(self), """
+    public static string Ensure => ForEach(RoutingMesh, """
         iptables -w -C FORWARD $rule 2>/dev/null || { at=$(iptables -w -S FORWARD | sed -n '/-j DOCKER-USER$/{=;q}'); iptables -w -I FORWARD ${at:-1} $rule; }
         """);
 
-    public static string Restore(RouterSelf self) => Ensure(self) + Delete(All.Except(Needed(self)));
-
-    private static string[] Needed(RouterSelf self) => self.IsMacvlan ? [.. RoutingMesh, MacvlanRouting.OutboundForwardRule] : RoutingMesh;
+    public static string Restore => Ensure + Delete(Outdated);
 
     private static string Delete(IEnumerable<string> matches) => ForEach(matches, "while iptables -w -D FORWARD $rule 2>/dev/null; do :; done");
 

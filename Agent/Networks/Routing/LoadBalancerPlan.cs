@@ -69,17 +69,6 @@ internal static class LoadBalancerPlan
         }
     }
 
-    /// <summary>Publishes ports of a local task on this node only.</summary>
-    public static void AddHostPorts(RouterConfig config, string taskId, IEnumerable<PortConfig> ports, string backend)
-    {
-        foreach (var group in ports.GroupBy(p => p.Protocol))
-        {
-            var pool = new BackendPool(IsHostMode: true, taskId, NameOf(group.Key), NetworkId: "");
-            config.CountBackend(pool, backend, 1);
-            CountPorts(config, pool, group, 1);
-        }
-    }
-
     private static void CountPorts(RouterConfig config, BackendPool pool, IEnumerable<PortConfig> ports, int count)
     {
         foreach (var bindings in ports.GroupBy(p => p.PublishedPort))
@@ -96,11 +85,11 @@ internal static class LoadBalancerPlan
     }
 
     private static BackendPool VipPool(NetworkService service, string networkId) =>
-        new(IsHostMode: false, service.Id, Protocol: "", networkId);
+        new(service.Id, Protocol: "", networkId);
 
     // All ports of one protocol share a pool, so a change of backends is the same for one port as for thousands.
     private static BackendPool PortPool(NetworkService service, PortConfig.Types.Protocol protocol) =>
-        new(IsHostMode: false, service.Id, NameOf(protocol), NetworkId: "");
+        new(service.Id, NameOf(protocol), NetworkId: "");
 
     private static IEnumerable<BackendPool> PortPools(NetworkService service) =>
         PortsByPool(service).Select(group => group.Pool);

@@ -27,9 +27,6 @@ internal sealed class Router(
 
     public required ConnectionReset Resets { get; init; }
 
-    /// <inheritdoc cref="DaemonConfig.RouterEpoch"/>
-    public string Epoch { get; private set; } = "";
-
     /// <summary>A router that is no longer needed stays until <see cref="RemoveAsync"/>, since the next task often follows at once.</summary>
     /// <param name="desired">The desired state.</param>
     /// <param name="change">Its difference from that of the previous call; null if it is unknown.</param>
@@ -79,7 +76,7 @@ internal sealed class Router(
         (Applied, _isKnown) = (desired, true);
         if (Peers is null)
         {
-            (Peers, Epoch) = (new PeerProtocols(time, withdraw, readmit), $"{time.GetTimestamp()}");
+            Peers = new PeerProtocols(time, withdraw, readmit);
         }
     }
 
@@ -101,6 +98,6 @@ internal sealed class Router(
     public void Dispose()
     {
         Peers?.Dispose();
-        (Peers, Epoch) = (null, "");
+        Peers = null;
     }
 }

@@ -56,9 +56,6 @@ internal sealed class RouterConfig(RouterSelf self)
     /// <summary>Addresses of the lost tasks that will not continue, as a set.</summary>
     public Claims<string, string> Replaced { get; } = new();
 
-    /// <summary>The scripts that create the devices of an unconverted node.</summary>
-    public List<string> MacvlanScripts { get; } = [];
-
     public bool HasBackends(BackendPool pool) => _pools.ContainsKey(pool);
 
     public void CountBackend(BackendPool pool, string address, int count, Avoidance avoidance = Avoidance.None)
@@ -120,11 +117,10 @@ internal sealed class RouterConfig(RouterSelf self)
 }
 
 /// <summary>Names a set of backends: those of a virtual IP, or of the published ports of one protocol.</summary>
-/// <param name="IsHostMode">The owner is a local task. A service comes first, and wins a port that both claim.</param>
-/// <param name="OwnerId">The service or task.</param>
+/// <param name="OwnerId">The service.</param>
 /// <param name="Protocol">Empty for a virtual IP.</param>
 /// <param name="NetworkId">Empty for ports.</param>
-internal sealed record BackendPool(bool IsHostMode, string OwnerId, string Protocol, string NetworkId)
+internal sealed record BackendPool(string OwnerId, string Protocol, string NetworkId)
 {
     /// <summary>Set for old tasks with other target ports. The pool with 0 wins a port that both claim.</summary>
     public ulong FormerKey { get; init; }
@@ -148,8 +144,7 @@ internal sealed record PublishedPort(
 /// <param name="Port">UDP port there.</param>
 /// <param name="Link">The host's link to the other nodes.</param>
 /// <param name="IsEncrypting">It has WireGuard tunnels.</param>
-/// <param name="IsMacvlan">The node is not converted yet.</param>
-internal sealed record RouterSelf(uint Number, string Address, uint Port, HostLink Link, bool IsEncrypting, bool IsMacvlan)
+internal sealed record RouterSelf(uint Number, string Address, uint Port, HostLink Link, bool IsEncrypting)
 {
     /// <summary>MTU of the VXLAN device.</summary>
     public int Mtu => Link.Mtu - Mesh.Overhead;

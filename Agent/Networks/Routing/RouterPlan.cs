@@ -14,8 +14,8 @@ internal static class RouterPlan
     /// <param name="tasks">The local tasks.</param>
     /// <param name="nodeId">This node.</param>
     /// <param name="link">The host's link to the other nodes.</param>
-    /// <param name="macvlan">The devices of an unconverted node.</param>
-    public static RouterConfig? Of(NetworkState state, IReadOnlyCollection<LocalTask> tasks, string nodeId, HostLink link, MacvlanDevices? macvlan = null)
+    public static RouterConfig? Of(
+        NetworkState state, IReadOnlyCollection<LocalTask> tasks, string nodeId, HostLink link)
     {
         if (!state.Nodes.TryGetValue(nodeId, out var node))
         {
@@ -25,7 +25,7 @@ internal static class RouterPlan
         var encrypted = LocalTask.NetworksOf(tasks).Where(n => n.IsEncrypted).ToList();
         var needsTunnels = encrypted.Count > 0 || node.TrafficPhase != TrafficPhase.Off;
         var isEncrypting = needsTunnels && !node.EncryptionKey.IsEmpty;
-        var self = new RouterSelf(node.Number, node.Address, node.Port, link, isEncrypting, macvlan is not null)
+        var self = new RouterSelf(node.Number, node.Address, node.Port, link, isEncrypting)
         {
             Phase = node.TrafficPhase,
         };
@@ -60,11 +60,6 @@ internal static class RouterPlan
         foreach (var task in tasks)
         {
             CountLocalTask(config, task, 1);
-        }
-
-        if (macvlan is not null)
-        {
-            MacvlanRouting.Add(config, tasks, macvlan);
         }
 
         return config;
@@ -162,7 +157,7 @@ internal static class RouterPlan
     private static void CountLink(RouterConfig config, TaskView view, bool isEncrypted, int count)
     {
         var mayServe = view.IsKept || ((view.Task.IsOpen || view.Task.IsStandby) && view.IsReachable);
-        if (mayServe && view is { Service: not null, Node: { AnswersProbes: true } node })
+        if (mayServe && view is { Service: not null, Node: { } node })
         {
             var link = PeerLink.To(node, isEncrypted);
             config.Links.Count(link.Hop, link, count);

@@ -52,7 +52,7 @@ internal static class RouterScript
         {InRouter}nft list set {Table} encrypted >/dev/null
         [ -e /proc/sys/net/ipv4/conf/so-up ] || {Fail("the device so-up is missing")}
         ip -n $so link show {(self.IsEncrypting ? "vx1" : "vx0")} >/dev/null
-        {ForwardRules.Ensure(self)}
+        {ForwardRules.Ensure}
         """;
 
     /// <summary>Reaches the desired state from any state, without interrupting traffic.</summary>
@@ -63,7 +63,7 @@ internal static class RouterScript
         var self = now.Self;
         var all = now.ChangeFrom(new RouterConfig(self));
         var parts = AddedParts(all);
-        var script = new StringBuilder(RouterDevices.Ensure(self)).Append(Tunnels.Restore(now)).Append(MacvlanRouting.DeleteUnused(now));
+        var script = new StringBuilder(RouterDevices.Ensure(self)).Append(Tunnels.Restore(now));
 
         // Mark and sweep: wanted routes move to a second protocol number while the rest is flushed.
         var (wanted, kept) = ($"proto {Mesh.RouteProtocol}", $"proto {Mesh.RouteProtocol + 1}");
@@ -74,13 +74,12 @@ internal static class RouterScript
 
         balancers.Clear();
         var rules = Rules(all, balancers);
-        var (inside, outside) = self.IsMacvlan ? (MacvlanRouting.Inside, MacvlanRouting.Outside) : ("", "");
-        inside += RouterTables.Replies(self.MeshDevice);
+        var inside = RouterTables.Replies(self.MeshDevice);
         script.Append(Load(InRouter, Clear(Table) + Clear(DeviceTable) + RouterTables.Inside + inside + rules.Inside));
         script.Append(RouterDevices.Activate(self));
-        outside += now.OwnPorts + rules.Outside;
+        var outside = now.OwnPorts + rules.Outside;
         script.Append(Load("", Clear(Table) + RouterTables.Outside(self.RouterAddress) + outside));
-        return script.Append(ForwardRules.Restore(self)).ToString();
+        return script.Append(ForwardRules.Restore).ToString();
     }
 
     /// <summary>Reaches the desired state from the previous one; empty if they are the same.</summary>

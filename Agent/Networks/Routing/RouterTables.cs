@@ -113,7 +113,7 @@ internal static class RouterTables
             ct state established,related accept
             iifname "n*" icmp type echo-request accept
             iifname { "vx0", "vx1" } icmp type echo-request accept
-            iifname { "vx0", "vx1" } udp dport { 4790, 4791, 4792 } accept
+            iifname { "vx0", "vx1" } udp dport 4790 accept
             iifname "wg-*" udp dport 4789 accept
           }
         }

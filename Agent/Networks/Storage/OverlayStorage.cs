@@ -15,7 +15,6 @@ internal sealed partial class OverlayStorage(
     private readonly AppendedFile _config = new(configFile);
     private readonly AppendedFile _snapshot = new(files.Snapshot);
     private DaemonPlan? _daemon;
-    private string _routerEpoch = "";
     private string _lastError = "";
 
     /// <summary>That of the last plan.</summary>
@@ -34,14 +33,11 @@ internal sealed partial class OverlayStorage(
 
     /// <summary>A full disk does not stop networking: only the copies for restarts are lost.</summary>
     /// <param name="plan">The plan after the one that was saved last, or a whole one.</param>
-    /// <param name="routerEpoch">See <see cref="DaemonConfig.RouterEpoch"/>.</param>
     /// <param name="daemonReadsChanges">The running daemon understands changes that are appended to its file.</param>
-    public void Save(OverlayPlan plan, string routerEpoch, bool daemonReadsChanges)
+    public void Save(OverlayPlan plan, bool daemonReadsChanges)
     {
-        var isSameEpoch = routerEpoch == _routerEpoch;
         _daemon = plan.Daemon;
-        _routerEpoch = routerEpoch;
-        if (plan.Change is null || !isSameEpoch || !TryAppend(plan.Change.Records, daemonReadsChanges))
+        if (plan.Change is null || !TryAppend(plan.Change.Records, daemonReadsChanges))
         {
             ReplaceConfig();
         }
@@ -50,7 +46,7 @@ internal sealed partial class OverlayStorage(
         AppliedPhase = PhaseOf(plan);
     }
 
-    /// <summary>Leaves a configuration that the daemon of any release can read.</summary>
+    /// <summary>Leaves a configuration that a daemon of another build can read.</summary>
     public void CompactConfig()
     {
         if (_config.HasChanges)
@@ -61,7 +57,7 @@ internal sealed partial class OverlayStorage(
 
     public void Delete()
     {
-        foreach (var path in new[] { configFile, files.BootConfig, files.Snapshot, files.MacvlanDevices }.Where(File.Exists))
+        foreach (var path in new[] { configFile, files.BootConfig, files.Snapshot }.Where(File.Exists))
         {
             File.Delete(path);
         }
@@ -86,7 +82,6 @@ internal sealed partial class OverlayStorage(
     {
         var config = _daemon?.ToConfig() ?? new DaemonConfig();
         config.Generation = Guid.NewGuid().ToString("N");
-        config.RouterEpoch = _routerEpoch;
         _config.Replace([.. Serialize(config), (byte)'\n']);
     }
 

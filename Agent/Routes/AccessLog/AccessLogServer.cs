@@ -14,7 +14,6 @@ public sealed class AccessLogServer(string stateDirectory)
     /// <summary>Serves <see cref="AccessLogFormat.Stream"/> until the manager closes it.</summary>
     public async Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(stream);
         try
         {
             if (Interlocked.Increment(ref _readers) > MaxReaders)

@@ -54,7 +54,7 @@ internal sealed class LogArchive(string directory, DiskBudget disks, TimeProvide
         }
     });
 
-    /// <summary>An older manager sends no policy, and the last one stays.</summary>
+    /// <summary>Without a policy, the last one stays.</summary>
     public void Apply(SavedLogPolicy? policy)
     {
         policy ??= _policy ?? new SavedLogPolicy();

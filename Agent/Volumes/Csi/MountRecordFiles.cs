@@ -18,7 +18,6 @@ public sealed partial class MountRecordFiles(string workerDirectory) : IMountRec
     /// <inheritdoc />
     public void Save(MountRecord record)
     {
-        ArgumentNullException.ThrowIfNull(record);
         Directory.CreateDirectory(_directory);
         var content = JsonSerializer.SerializeToUtf8Bytes(record, MountJson.Default.MountRecord);
         DurableFile.Replace(PathOf(record.Id), content, UnixFileMode.UserRead | UnixFileMode.UserWrite);

@@ -16,16 +16,10 @@ internal sealed class GuardSession(TimeProvider time)
     /// <summary>Null between sessions.</summary>
     public void Use(IGuardClient? client) => Volatile.Write(ref _client, client);
 
-    /// <summary>A manager of an earlier release admits every task.</summary>
-    public async Task<AdmitTaskResponse> AdmitAsync(AdmitTaskRequest request, CancellationToken cancellationToken)
-    {
-        var response = await CallAsync((client, stop) => client.AdmitAsync(request, stop), cancellationToken);
-        return response ?? new AdmitTaskResponse();
-    }
+    public Task<AdmitTaskResponse> AdmitAsync(AdmitTaskRequest request, CancellationToken cancellationToken) =>
+        CallAsync((client, stop) => client.AdmitAsync(request, stop), cancellationToken);
 
-    /// <summary>
-    /// Verdicts by container id. There are none for standalone containers, or from a manager of an earlier release.
-    /// </summary>
+    /// <summary>Verdicts by container id. There are none for standalone containers.</summary>
     public async Task<Dictionary<string, ContainerVerdict>> IdentifyAsync(
         IEnumerable<EngineContainer> containers, CancellationToken cancellationToken)
     {
@@ -38,7 +32,7 @@ internal sealed class GuardSession(TimeProvider time)
 
         var request = new IdentifyContainersRequest { Containers = { tasks.Select(container => container.Task) } };
         var response = await CallAsync((client, stop) => client.IdentifyAsync(request, stop), cancellationToken);
-        foreach (var (container, verdict) in tasks.Zip(response?.Verdicts ?? []))
+        foreach (var (container, verdict) in tasks.Zip(response.Verdicts))
         {
             verdicts[container.Id] = container.IsMislabelled ? new ContainerVerdict() : verdict;
         }

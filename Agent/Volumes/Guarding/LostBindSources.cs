@@ -5,7 +5,7 @@ namespace SwarmOrleans.Agent.Volumes;
 
 /// <summary>
 /// A container that has run had its bind sources. If one is gone after a reboot, the engine would put an empty
-/// directory in its place. This needs no recorded mount point, so it also holds under earlier managers.
+/// directory in its place. This needs no recorded mount point.
 /// </summary>
 internal static class LostBindSources
 {

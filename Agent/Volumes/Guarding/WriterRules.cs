@@ -11,7 +11,7 @@ namespace SwarmOrleans.Agent.Volumes;
 internal sealed record OtherWriter(EngineContainer Container, string Shared, LocalTaskState Local)
 {
     /// <summary>
-    /// The managers' verdict; null for a standalone container, and under a manager of an earlier release.
+    /// The managers' verdict; null for a standalone container.
     /// </summary>
     public ContainerVerdict? Verdict { get; init; }
 

@@ -9,7 +9,6 @@ public static class ProjectDirectoryHandler
     public static async Task ServeAsync(
         NodeStream stream, Func<CancellationToken, Task<bool>>? isInContainer, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(stream);
         var request = await stream.ReceiveAsync<LocateDirectoryRequest>(cancellationToken);
         var root = isInContainer is not null && await isInContainer(cancellationToken) ? "/proc/1/root" : "";
         await stream.SendAsync(DirectoryProbe.Check(request, root), cancellationToken);

@@ -48,7 +48,6 @@ internal static class AccessCommands
                 Once = result.GetValue(once),
                 AllowsExec = result.GetValue(exec),
             };
-            await CapabilityCheck.RequireAsync(globals.Client(result), request.Stacks.Count == 0 ? [] : [NodeCapabilities.Deployers], cancellationToken);
             var created = await Client(globals, result).CreateAccessTokenAsync(request, cancellationToken: cancellationToken);
             globals.WriteResult(result, created, created.Text);
         });

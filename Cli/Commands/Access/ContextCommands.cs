@@ -1,11 +1,11 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Net.Sockets;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Cli.Commands.Access;
 
@@ -123,7 +123,7 @@ internal static class ContextCommands
     private static async Task DialAsRootAsync(string path, CancellationToken cancellationToken)
     {
         const string Script = "exec sudo -n swarmctl --socket \"$0\" context dial-stdio";
-        var sudo = await ChildProcess.RunAsync(new ProcessSpec("/bin/sh", ["-c", Script, path]), cancellationToken);
+        var sudo = await Process.RunAsync("/bin/sh", ["-c", Script, path], silent: false, cancellationToken);
         if (sudo.ExitCode != 0)
         {
             throw new CommandException($"cannot connect to {path} as {Environment.UserName} or with passwordless sudo");

@@ -30,7 +30,6 @@ internal static class LoginCommands
                 throw new CommandException($"--directory: {path} already contains key.pem; use another directory");
             }
 
-            await CapabilityCheck.RequireAsync(globals.Client(result), result.GetValue(stacks) is [] ? [] : [NodeCapabilities.Deployers], cancellationToken);
             var created = await Client(globals, result).CreateLoginAsync(
                 new CreateLoginRequest
                 {

@@ -27,7 +27,7 @@ internal static class ArchiveCommands
                 throw new CommandException("FILE: refusing to write an archive to a terminal");
             }
 
-            var client = await globals.LocalVolumesAsync(result, cancellationToken);
+            var client = globals.LocalVolumes(result);
             var request = await ClaimCommands.RequestAsync(globals, result, node, null, cancellationToken);
             request.Live = result.GetValue(live);
             var backup = await TransferAsync(client.BackupLocalVolume(cancellationToken: cancellationToken), path, async stream =>
@@ -70,7 +70,7 @@ internal static class ArchiveCommands
                 throw new CommandException("specify either FILE or --from-backup");
             }
 
-            var (path, client) = (result.GetValue(file)!, await globals.LocalVolumesAsync(result, cancellationToken));
+            var (path, client) = (result.GetValue(file)!, globals.LocalVolumes(result));
             var request = await ClaimCommands.RequestAsync(globals, result, node, from, cancellationToken);
             request.Force = result.GetValue(force);
             request.DiscardsFormer = result.GetValue(discard);
@@ -93,14 +93,7 @@ internal static class ArchiveCommands
                 await stream.SendAsync(request, cancellationToken);
                 return await stream.RequestAsync<VolumeOperation>(async stop => await stream.SendAsync(await stream.SendArchiveAsync(archive, stop), stop), cancellationToken);
             });
-            if (restore.RestoreId.Length > 0)
-            {
-                await new RestoreWait(globals, result).FinishAsync(restore, cancellationToken);
-                return;
-            }
-
-            await globals.Error.WriteLineAsync(RestoreWait.NoWayBack);
-            await new OperationWait(globals, result).FinishAsync(restore, cancellationToken);
+            await new RestoreWait(globals, result).FinishAsync(restore, cancellationToken);
         });
         return command;
     }

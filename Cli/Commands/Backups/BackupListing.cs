@@ -1,6 +1,7 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
 
 namespace SwarmOrleans.Cli.Commands.Backups;
@@ -65,8 +66,8 @@ internal static class BackupListing
                 backup.NodeName,
                 ModeOf(backup),
                 good is null ? "never" : Text.Time(good.Snapshot?.Time),
-                good?.Snapshot is null ? "" : Text.Size(good.Snapshot.SizeBytes),
-                good is null ? "" : Text.Size(good.AddedBytes),
+                good?.Snapshot is null ? "" : ByteSize.Format(good.Snapshot.SizeBytes),
+                good is null ? "" : ByteSize.Format(good.AddedBytes),
                 SpanOf(good?.Duration),
                 SpanOf(good?.Pause),
                 LastRestoreOf(backup.Status),
@@ -86,7 +87,7 @@ internal static class BackupListing
                 Text.Time(snapshot.Time),
                 snapshot.Owner,
                 BackupNames.WordOf(snapshot.Mode),
-                Text.Size(snapshot.SizeBytes),
+                ByteSize.Format(snapshot.SizeBytes),
                 NoteOf(snapshot));
         }
 
@@ -129,7 +130,8 @@ internal static class BackupListing
 
         if (status.LastGood is { Drop: { Before: var before } drop } good)
         {
-            yield return $"it has shrunk from {Text.Size(before.SizeBytes)} to {Text.Size(good.Snapshot.SizeBytes)}; "
+            yield return $"it has shrunk from {ByteSize.Format(before.SizeBytes)} "
+                + $"to {ByteSize.Format(good.Snapshot.SizeBytes)}; "
                 + $"backup {BackupNames.ShortId(before)} of {Text.Time(before.Time)} "
                 + $"is kept until {Text.Time(drop.KeptUntil)}";
         }

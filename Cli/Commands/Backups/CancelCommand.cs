@@ -13,7 +13,7 @@ internal static class CancelCommand
         var command = new Command("cancel", "Cancel a local volume's move, backup or restore") { new Argument<string>("VOLUME"), node };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var client = await globals.LocalVolumesAsync(result, cancellationToken);
+            var client = globals.LocalVolumes(result);
             var ended = await client.CancelVolumeOperationAsync(await ClaimCommands.RequestAsync(globals, result, node, null, cancellationToken), cancellationToken: cancellationToken);
             if (ended.RestoreId.Length > 0)
             {

@@ -26,7 +26,6 @@ internal static class CheckCommand
         };
         command.SetAction(async (result, cancellationToken) =>
         {
-            await RequireSupportAsync(globals, result, cancellationToken);
             var client = new BackupControl.BackupControlClient(globals.Connect(result));
             var request = new CheckBackupsRequest
             {
@@ -50,11 +49,6 @@ internal static class CheckCommand
         });
         return command;
     }
-
-    /// <exception cref="CommandException">A manager is too old.</exception>
-    public static Task RequireSupportAsync(
-        GlobalOptions globals, ParseResult result, CancellationToken cancellationToken) =>
-        CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.BackupChecks], cancellationToken);
 
     /// <summary>What is wrong with a repository.</summary>
     public static IEnumerable<string> FaultsOf(RepositoryHealth? health)

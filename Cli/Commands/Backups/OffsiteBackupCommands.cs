@@ -25,19 +25,8 @@ internal static class OffsiteBackupCommands
             VerifyCommand.Create(globals),
         };
 
-    /// <exception cref="CommandException">A manager is too old.</exception>
-    public static async Task<BackupControl.BackupControlClient> ConnectAsync(
-        GlobalOptions globals, ParseResult result, CancellationToken cancellationToken)
-    {
-        var needed = NodeCapabilities.OffsiteBackups;
-        await CapabilityCheck.RequireAsync(globals.Client(result), [needed], cancellationToken);
-        return new BackupControl.BackupControlClient(globals.Connect(result));
-    }
-
-    /// <exception cref="CommandException">A manager would ignore a flag of continuous or frequent backups.</exception>
-    public static Task RequireContinuousAsync(
-        GlobalOptions globals, ParseResult result, CancellationToken cancellationToken) =>
-        CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.ContinuousBackups], cancellationToken);
+    public static BackupControl.BackupControlClient Connect(GlobalOptions globals, ParseResult result) =>
+        new(globals.Connect(result));
 
     public static Argument<string[]> NamesArgument() => new("NAME")
     {
@@ -72,17 +61,7 @@ internal static class OffsiteBackupCommands
                 throw new CommandException(e.Message);
             }
 
-            var client = await ConnectAsync(globals, result, cancellationToken);
-            if (request.Settings.CheckSchedule.Length > 0)
-            {
-                await CheckCommand.RequireSupportAsync(globals, result, cancellationToken);
-            }
-
-            if (request.Settings is { Continuous: true } or { HasKeepHourly: true })
-            {
-                await RequireContinuousAsync(globals, result, cancellationToken);
-            }
-
+            var client = Connect(globals, result);
             var present = await client.ListBackupsAsync(new ListBackupsRequest(), cancellationToken: cancellationToken);
             var warnings = present.Settings is null
                 ? []
@@ -122,7 +101,7 @@ internal static class OffsiteBackupCommands
         var command = new Command("ls", "List the last good backup of everything, or all backups of one") { name };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var client = await ConnectAsync(globals, result, cancellationToken);
+            var client = Connect(globals, result);
             if (result.GetValue(name) is { } repository)
             {
                 var request = new ListSnapshotsRequest { Name = repository };
@@ -167,7 +146,7 @@ internal static class OffsiteBackupCommands
         var command = new Command("run", "Back up now") { names, detach };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var client = await ConnectAsync(globals, result, cancellationToken);
+            var client = Connect(globals, result);
             var request = new RunBackupsRequest { Names = { result.GetValue(names) ?? [] } };
             var run = await client.RunBackupsAsync(request, cancellationToken: cancellationToken);
             await FinishAsync(globals, result, run, result.GetValue(detach), "", cancellationToken);

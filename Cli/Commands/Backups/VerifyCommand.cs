@@ -5,6 +5,7 @@ using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Cli.Commands.Backups;
 
@@ -31,12 +32,7 @@ internal static class VerifyCommand
         {
             var loads = result.GetValue(load);
             var memoryBytes = MemoryOf(result.GetValue(memory), loads);
-            if (loads)
-            {
-                await CheckCommand.RequireSupportAsync(globals, result, cancellationToken);
-            }
-
-            var client = await OffsiteBackupCommands.ConnectAsync(globals, result, cancellationToken);
+            var client = OffsiteBackupCommands.Connect(globals, result);
             var nodeId = await globals.NodeIdAsync(result, node, cancellationToken);
             var list = await client.ListBackupsAsync(new ListBackupsRequest(), cancellationToken: cancellationToken);
             var backups = Select(list, result.GetValue(names) ?? []);
@@ -94,7 +90,8 @@ internal static class VerifyCommand
 
     private static string ResultOf(BackupSnapshot good, bool loads)
     {
-        var backup = $"backup {BackupNames.ShortId(good)} of {Text.Time(good.Time)} ({Text.Size(good.SizeBytes)})";
+        var backup = $"backup {BackupNames.ShortId(good)} of {Text.Time(good.Time)} "
+            + $"({ByteSize.Format(good.SizeBytes)})";
         return (good.Mode, loads) switch
         {
             (BackupMode.Base, _) => $"verified base {backup}, and replayed its WAL up to {Text.Time(good.Wal?.Until)}",

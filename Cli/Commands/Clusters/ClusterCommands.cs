@@ -10,6 +10,7 @@ using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Cli.Commands.Clusters;
 
@@ -83,8 +84,8 @@ internal static class ClusterCommands
             .Add("  Placement strategy", spec.PlacementStrategy == Placement.Types.Strategy.Binpack ? "binpack" : "spread")
             .Add("  Volume affinity", spec.VolumeAffinity == VolumeAffinity.Default ? "prefer" : spec.VolumeAffinity.ToString().ToLowerInvariant())
             .Add("  Volume wait", spec.VolumeWait is null ? "10m0s" : Text.Span(spec.VolumeWait))
-            .Add("  Data limit", spec.DataLimitBytes > 0 ? Text.Size(spec.DataLimitBytes) : "none")
-            .Add("  Image quota", spec.ImageQuotaBytes > 0 ? Text.Size(spec.ImageQuotaBytes) : null)
+            .Add("  Data limit", spec.DataLimitBytes > 0 ? ByteSize.Format(spec.DataLimitBytes) : "none")
+            .Add("  Image quota", spec.ImageQuotaBytes > 0 ? ByteSize.Format(spec.ImageQuotaBytes) : null)
             .Add("  Log limit", spec.DisableLogLimit ? "off" : "on")
             .Add("  Saved logs", LogRetentionFlags.Describe(spec.LogRetention))
             .Add("  Telemetry", TelemetryFlags.Describe(spec.Telemetry))
@@ -148,7 +149,7 @@ internal static class ClusterCommands
             Description = "limit json-file logs without max-size to 5 files of 20 MB, the default; =false to disable",
         };
         command.Add(logLimit);
-        var retention = new LogRetentionFlags(globals);
+        var retention = new LogRetentionFlags();
         retention.AddTo(command);
         var telemetry = new TelemetryFlags(globals);
         telemetry.AddTo(command);
@@ -191,25 +192,21 @@ internal static class ClusterCommands
             if (result.GetValue(affinity) is { } policy)
             {
                 spec.VolumeAffinity = VolumeAffinities.Parse(affinity.Name, policy);
-                await CapabilityCheck.RequireAsync(client, [NodeCapabilities.LocalVolumes], cancellationToken);
             }
 
             if (result.GetValue(volumeWait) is { } wait)
             {
                 spec.VolumeWait = Durations.Parse(volumeWait.Name, wait);
-                await CapabilityCheck.RequireAsync(client, [NodeCapabilities.VolumeGuard], cancellationToken);
             }
 
             if (result.GetValue(logLimit) is { } limitsLogs)
             {
                 spec.DisableLogLimit = !limitsLogs;
-                await CapabilityCheck.RequireAsync(client, [NodeCapabilities.LogLimit], cancellationToken);
             }
 
             if (result.GetValue(quota) is { } bytes)
             {
                 spec.ImageQuotaBytes = Sizes.Parse(quota.Name, bytes);
-                await CapabilityCheck.RequireAsync(client, [NodeCapabilities.ImageStore], cancellationToken);
             }
 
             spec.PlacementStrategy = result.GetValue(strategy) is { } word ? PlacementStrategies.Parse(strategy.Name, word) : spec.PlacementStrategy;
@@ -222,9 +219,9 @@ internal static class ClusterCommands
                 "manager" => new KeyRotation { ManagerJoinToken = true },
                 var other => throw new CommandException($"--rotate-join-token: \"{other}\" must be worker or manager"),
             };
-            await retention.ApplyAsync(result, spec, cancellationToken);
+            retention.Apply(result, spec);
             await telemetry.ApplyAsync(result, spec, cancellationToken);
-            await backups.ApplyAsync(result, spec, client, globals.Error, cancellationToken);
+            await backups.ApplyAsync(result, spec, globals.Error, cancellationToken);
             await encryption.ApplyAsync(result, spec, client, globals.Error, cancellationToken);
             locking.Apply(result, spec, rotation);
             cluster = await traffic.ApplyAsync(result, cluster, cancellationToken);

@@ -4,6 +4,7 @@ using SwarmOrleans.Cli.Commands.Backups;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Cli.Commands.Clusters;
 
@@ -38,7 +39,8 @@ internal static class ClusterStatusCommand
             if (status.DataBytes > 0)
             {
                 globals.Output.WriteLine();
-                globals.Output.WriteLine($"Cluster state size: {Text.Size(status.DataBytes)}{(status.DataLimitBytes > 0 ? $" of at most {Text.Size(status.DataLimitBytes)}" : "")}.");
+                var limit = status.DataLimitBytes > 0 ? $" of at most {ByteSize.Format(status.DataLimitBytes)}" : "";
+                globals.Output.WriteLine($"Cluster state size: {ByteSize.Format(status.DataBytes)}{limit}.");
             }
 
             BackupReport.Write(globals.Output, status);

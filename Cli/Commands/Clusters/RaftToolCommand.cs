@@ -1,6 +1,6 @@
 using System.CommandLine;
+using System.Diagnostics;
 using SwarmOrleans.Cli.Platform;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Cli.Commands.Clusters;
 
@@ -18,10 +18,10 @@ internal static class RaftToolCommand
         command.SetAction(async (result, cancellationToken) =>
         {
             var program = Find();
-            var start = new ProcessSpec(program, ["raft-tool", .. result.UnmatchedTokens]);
+            var start = new ProcessStartInfo(program, ["raft-tool", .. result.UnmatchedTokens]);
             try
             {
-                return (await ChildProcess.RunAsync(start, cancellationToken)).ExitCode;
+                return (await Process.RunAsync(start, cancellationToken)).ExitCode;
             }
             catch (System.ComponentModel.Win32Exception e)
             {

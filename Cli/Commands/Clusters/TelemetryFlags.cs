@@ -45,15 +45,9 @@ internal sealed class TelemetryFlags(GlobalOptions globals)
         }
 
         target.KeySecret = key;
-        var client = globals.Client(result);
-        await CapabilityCheck.RequireAsync(client, [NodeCapabilities.TelemetryExport], cancellationToken);
         var relay = new TelemetryRelay.TelemetryRelayClient(globals.Connect(result));
         await relay.TryTelemetryAsync(target, cancellationToken: cancellationToken);
         spec.Telemetry = target;
-
-        var listed = await client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken);
-        var older = listed.Nodes.Where(node => !NodeCapabilities.TelemetryExport.IsSupportedBy(node));
-        StackReport.Warn(globals, older.Select(n => $"node {Lookup.NameOf(n)} ignores this until it is upgraded"));
         StackReport.Warn(
             globals, [$"this reveals all stacks to everyone who can log in to {target.Service} or deploy it"]);
     }

@@ -4,6 +4,7 @@ using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 using Scope = SwarmOrleans.Contracts.ListUsageRequest.Types.Scope;
 
 namespace SwarmOrleans.Cli.Commands.History;
@@ -57,7 +58,6 @@ internal static class StatsCommand
 
     private static async Task<ListUsageRequest> RequestAsync(Contracts.Control.ControlClient client, Scope scope, string[] names, CancellationToken cancellationToken)
     {
-        await CapabilityCheck.RequireAsync(client, [NodeCapabilities.Usage], cancellationToken);
         var request = new ListUsageRequest { Scope = scope };
         foreach (var name in names)
         {
@@ -72,14 +72,18 @@ internal static class StatsCommand
         var table = new TextTable(showsIds ? "ID" : "Name", scope == Scope.Tasks ? "Node" : "Tasks", "CPU", "Memory", "Net in", "Net out", "OOM kills");
         foreach (var row in rows)
         {
-            var limit = row.MemoryLimitBytes > 0 ? $" / {Text.Size(row.MemoryLimitBytes)}" : "";
+            var limit = row.MemoryLimitBytes > 0 ? $" / {ByteSize.Format(row.MemoryLimitBytes)}" : "";
             table.Add(
                 showsIds ? row.Id : row.Name,
                 scope == Scope.Tasks ? row.Node : $"{row.RunningTasks}{(row.MeasuredTasks < row.RunningTasks ? $" ({row.MeasuredTasks} measured)" : "")}",
                 row.Usage is null ? Unknown : $"{row.Usage.NanoCpus / 1e7:0.0}%",
-                row.Usage is null ? Unknown : Text.Size(row.Usage.MemoryBytes) + limit,
-                row.Usage is { HasReceivedBytesPerSecond: true } ? $"{Text.Size(row.Usage.ReceivedBytesPerSecond)}/s" : Unknown,
-                row.Usage is { HasSentBytesPerSecond: true } ? $"{Text.Size(row.Usage.SentBytesPerSecond)}/s" : Unknown,
+                row.Usage is null ? Unknown : ByteSize.Format(row.Usage.MemoryBytes) + limit,
+                row.Usage is { HasReceivedBytesPerSecond: true }
+                    ? $"{ByteSize.Format(row.Usage.ReceivedBytesPerSecond)}/s"
+                    : Unknown,
+                row.Usage is { HasSentBytesPerSecond: true }
+                    ? $"{ByteSize.Format(row.Usage.SentBytesPerSecond)}/s"
+                    : Unknown,
                 $"{row.OomKills}");
         }
 

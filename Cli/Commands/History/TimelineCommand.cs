@@ -118,10 +118,6 @@ internal sealed class TimelineCommand(GlobalOptions globals)
                 Print(result, list);
             }
         }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            throw new CommandException("cannot show events: not supported by this manager; upgrade swarmd");
-        }
         catch (Exception) when (follows && cancellationToken.IsCancellationRequested)
         {
             // The user has seen enough.

@@ -1,7 +1,7 @@
+using System.Diagnostics;
 using System.Text.Json.Nodes;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Compose.Building;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Cli.Commands.Images;
 
@@ -16,11 +16,12 @@ internal sealed class BuildInvocation(ImageBuild build, bool hasBuildx, string s
     private readonly string _result = Path.Combine(scratch, "result");
 
     /// <exception cref="CommandException">The build needs buildx.</exception>
-    public ProcessSpec Prepare()
+    public ProcessStartInfo Prepare()
     {
-        var start = new ProcessSpec("docker", build.Bases.Count > 0 ? PrepareBake() : BuildArguments())
+        var start = new ProcessStartInfo("docker", build.Bases.Count > 0 ? PrepareBake() : BuildArguments())
         {
-            Pipes = Pipes.Input | Pipes.Output,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
         };
         foreach (var (name, value) in build.Bases.Append(build).SelectMany(part => part.Variables))
         {

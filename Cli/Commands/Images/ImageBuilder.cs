@@ -17,11 +17,7 @@ internal sealed class ImageBuilder(TextWriter progress, EngineConnection engine,
     {
         var hasBuildx = LocalDocker.HasBuildxAsync(cancellationToken);
         var engines = nodes.Select(node => node.Description?.CleanedEngineId).Where(id => id?.Length > 0).ToList();
-
-        // An earlier manager would not tell the agent which builds are still deployed.
-        var managers = nodes.Where(node => node.Role == NodeRole.Manager);
         var isOnNode = engines.Count > 0
-            && NodeCapabilities.ImageExpiry.UnsupportedError(managers) is null
             && engines.Contains(await LocalDocker.TryGetEngineIdAsync(engine, cancellationToken));
         return new ImageBuilder(progress, engine, isOnNode, await hasBuildx);
     }

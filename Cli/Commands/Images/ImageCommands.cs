@@ -5,6 +5,7 @@ using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 using ImagesClient = SwarmOrleans.Contracts.Images.ImagesClient;
 
 namespace SwarmOrleans.Cli.Commands.Images;
@@ -37,7 +38,6 @@ internal static class ImageCommands
             var local = source is null ? null : ImageReference.TryParse(source)?.Familiar ?? throw new CommandException($"IMAGE: \"{source}\" is not a valid image reference");
             _ = local ?? file ?? throw new CommandException("name an image of the local engine, or pass --archive");
             var wanted = result.GetValue(platform) is { } text ? ImagePlatform.Parse(platform.Name, text) : null;
-            await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.ImageStore], cancellationToken);
             var pusher = new ImagePusher(globals, result) { Platform = wanted, Expires = result.GetValue(expire) };
             var response = file is null
                 ? await pusher.PushLocalAsync(
@@ -68,7 +68,8 @@ internal static class ImageCommands
             },
             async (result, cancellationToken) =>
             {
-                var response = await (await ConnectAsync(globals, result, cancellationToken)).ListImagesAsync(new ListImagesRequest(), cancellationToken: cancellationToken);
+                var response = await Connect(globals, result)
+                    .ListImagesAsync(new ListImagesRequest(), cancellationToken: cancellationToken);
                 StackReport.Warn(globals, response.Warnings);
                 managers = response.Managers;
                 return response.Images;
@@ -77,14 +78,18 @@ internal static class ImageCommands
             status =>
             [
                 status.Image.Name, string.Join(',', status.Image.Tags), ImageManifest.Abbreviate(status.Image.Digest), $"{status.Image.Platform.Os}/{status.Image.Platform.Architecture}",
-                Text.Size(status.Image.Blobs.Sum(blob => blob.Size)), Text.Time(status.Image.PushedAt), $"{status.Copies}/{managers}", string.Join(',', status.Services),
+                ByteSize.Format(status.Image.Blobs.Sum(blob => blob.Size)),
+                Text.Time(status.Image.PushedAt),
+                $"{status.Copies}/{managers}",
+                string.Join(',', status.Services),
             ]);
     }
 
     private static Command Remove(GlobalOptions globals)
     {
         var command = BatchCommand.Command(globals, "remove", "Remove tags or images, given as NAME[:TAG] or NAME@DIGEST", "IMAGE", async (result, reference, cancellationToken) =>
-            Write(globals, result, await (await ConnectAsync(globals, result, cancellationToken)).RemoveImageAsync(new RemoveImageRequest { Reference = reference }, cancellationToken: cancellationToken)));
+            Write(globals, result, await Connect(globals, result).RemoveImageAsync(
+                new RemoveImageRequest { Reference = reference }, cancellationToken: cancellationToken)));
         command.Aliases.Add("rm");
         return command;
     }
@@ -94,15 +99,12 @@ internal static class ImageCommands
         var all = new Option<bool>("--all", "-a") { Description = "also remove unused images that have a tag" };
         var command = new Command("prune", "Remove images without a tag that no spec or revision names") { all };
         command.SetAction(async (result, cancellationToken) =>
-            Write(globals, result, await (await ConnectAsync(globals, result, cancellationToken)).PruneImagesAsync(new PruneImagesRequest { All = result.GetValue(all) }, cancellationToken: cancellationToken)));
+            Write(globals, result, await Connect(globals, result).PruneImagesAsync(
+                new PruneImagesRequest { All = result.GetValue(all) }, cancellationToken: cancellationToken)));
         return command;
     }
 
-    private static async Task<ImagesClient> ConnectAsync(GlobalOptions globals, ParseResult result, CancellationToken cancellationToken)
-    {
-        await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.ImageStore], cancellationToken);
-        return new ImagesClient(globals.Connect(result));
-    }
+    private static ImagesClient Connect(GlobalOptions globals, ParseResult result) => new(globals.Connect(result));
 
     private static void Write(GlobalOptions globals, ParseResult result, RemoveImagesResponse response) => globals.WriteResult(
         result, response, string.Join('\n', response.Untagged.Select(tag => $"Untagged {tag}").Concat(response.Removed.Select(id => $"Removed {id}")).DefaultIfEmpty("No image was removed.")));

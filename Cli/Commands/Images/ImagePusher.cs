@@ -8,6 +8,7 @@ using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 using ImagesClient = SwarmOrleans.Contracts.Images.ImagesClient;
 
 namespace SwarmOrleans.Cli.Commands.Images;
@@ -193,15 +194,7 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
     {
         var digests = image.Layers.SelectMany(layer => new[] { layer.Digest, layer.DiffId }).Distinct();
         var request = new ListLayersRequest { Name = target.Name, Digests = { digests } };
-        try
-        {
-            return (await _client.ListLayersAsync(request, cancellationToken: cancellationToken)).Layers;
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            var layers = (await ListAsync(target, cancellationToken)).SelectMany(found => found.Layers);
-            return layers.DistinctBy(layer => layer.Digest).ToDictionary(layer => layer.Digest);
-        }
+        return (await _client.ListLayersAsync(request, cancellationToken: cancellationToken)).Layers;
     }
 
     public async Task<List<StoredImage>> ListAsync(SwarmImage target, CancellationToken cancellationToken) =>
@@ -225,8 +218,8 @@ internal sealed class ImagePusher(GlobalOptions globals, ParseResult result)
         globals.Live.Remove(request.Name);
         if (!globals.Live.IsOn || !Expires)
         {
-            var size = Text.Size(request.Blobs.Sum(blob => blob.Size));
-            globals.Error.WriteLine($"Pushed {request.Name}:{request.Tag}: sent {Text.Size(sent)} of {size}");
+            var size = ByteSize.Format(request.Blobs.Sum(blob => blob.Size));
+            globals.Error.WriteLine($"Pushed {request.Name}:{request.Tag}: sent {ByteSize.Format(sent)} of {size}");
         }
 
         StackReport.Warn(globals, response.Warnings);

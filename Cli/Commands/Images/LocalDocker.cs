@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using System.IO.Enumeration;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -147,17 +148,18 @@ internal sealed class LocalDocker(BuildOutput progress, EngineConnection engine)
     /// <summary>Creates an image without files. Returns the error; null after a success.</summary>
     public static async Task<string?> TryCreateEmptyAsync(string tag, string label, CancellationToken cancellationToken)
     {
-        var start = new ProcessSpec("docker", ["import", $"--change=LABEL {label}", "-", tag]) { Pipes = Pipes.All };
-        var options = new RunOptions { Input = new string('\0', EmptyTarSize), Kill = KillScope.Child };
-        try
+        var start = new ProcessStartInfo("docker", ["import", $"--change=LABEL {label}", "-", tag])
         {
-            var result = await ChildProcess.RunAsync(start, options, cancellationToken);
-            return result.ExitCode == 0 ? null : result.Error.Trim();
-        }
-        catch (Win32Exception e)
-        {
-            throw CannotRun(e);
-        }
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using var process = Start(start);
+        using var stop = cancellationToken.Register(process.Kill);
+        await process.CompleteInputAsync(new string('\0', EmptyTarSize), cancellationToken);
+        var (_, error) = await process.ReadAllTextAsync(cancellationToken);
+        await process.WaitForExitAsync(cancellationToken);
+        return process.ExitCode == 0 ? null : error.Trim();
     }
 
     /// <summary>Removes a tag, or an image by its ID, if it can.</summary>
@@ -207,20 +209,20 @@ internal sealed class LocalDocker(BuildOutput progress, EngineConnection engine)
     }
 
     private async Task RunBuildAsync(
-        ProcessSpec start, ImageBuild build, Func<string, Task> onLine, CancellationToken cancellationToken)
+        ProcessStartInfo start, ImageBuild build, Func<string, Task> onLine, CancellationToken cancellationToken)
     {
         progress.Begin();
-        start.Pipes |= progress.TakesErrors ? Pipes.Error : Pipes.None;
+        start.RedirectStandardError = progress.TakesErrors;
         if (progress.TakesErrors && Environment.GetEnvironmentVariable("BUILDKIT_PROGRESS") == "tty")
         {
             start.Environment["BUILDKIT_PROGRESS"] = "plain";
         }
 
         using var process = Start(start);
-        using var stop = cancellationToken.Register(() => process.Kill(KillScope.Tree));
+        using var stop = cancellationToken.Register(() => process.Kill(entireProcessTree: true));
         var input = process.CompleteInputAsync(build.Input, CancellationToken.None);
-        var errors = progress.TakesErrors ? RelayAsync(process.Error, cancellationToken) : Task.CompletedTask;
-        while (await process.Output.ReadLineAsync(cancellationToken) is { } line)
+        var errors = progress.TakesErrors ? RelayAsync(process.StandardError, cancellationToken) : Task.CompletedTask;
+        while (await process.StandardOutput.ReadLineAsync(cancellationToken) is { } line)
         {
             await onLine(line);
             progress.Add(line);
@@ -265,31 +267,38 @@ internal sealed class LocalDocker(BuildOutput progress, EngineConnection engine)
 
     private static async Task<(bool IsOk, T Output, string Error)> RunAsync<T>(string[] arguments, Func<Stream, CancellationToken, Task<T>> read, CancellationToken cancellationToken)
     {
-        var start = new ProcessSpec("docker", arguments) { Pipes = Pipes.Output | Pipes.Error };
-        var options = new RunOptions { Kill = KillScope.Child };
+        var start = new ProcessStartInfo("docker", arguments)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using var process = Start(start);
+
+        // A blocked read may ignore the token, as on Windows, but ends with the child.
+        using var stop = cancellationToken.Register(process.Kill);
         try
         {
-            var result = await ChildProcess.RunAsync(start, options, read, cancellationToken);
-            return (result.ExitCode == 0, result.Output, result.Error.Trim());
+            var error = process.StandardError.ReadToEndAsync(cancellationToken);
+            var output = await read(process.StandardOutput.BaseStream, cancellationToken);
+            await process.WaitForExitAsync(cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
+            return (process.ExitCode == 0, output, (await error).Trim());
         }
-        catch (Win32Exception e)
+        finally
         {
-            throw CannotRun(e);
+            process.Kill();
         }
     }
 
-    private static ChildProcess Start(ProcessSpec start)
+    private static Process Start(ProcessStartInfo start)
     {
         try
         {
-            return ChildProcess.Start(start);
+            return Process.Start(start)!;
         }
         catch (Win32Exception e)
         {
-            throw CannotRun(e);
+            throw new CommandException($"cannot run docker, which builds and exports local images: {e.Message}");
         }
     }
-
-    private static CommandException CannotRun(Win32Exception e) =>
-        new($"cannot run docker, which builds and exports local images: {e.Message}");
 }

@@ -1,6 +1,7 @@
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Cli.Commands.Images;
 
@@ -24,7 +25,8 @@ internal sealed class PushProgress(GlobalOptions globals, TimeProvider time)
         _done = resumed;
         if (resumed > 0)
         {
-            globals.Error.WriteLine($"{ImageManifest.Abbreviate(blob.Digest)}: resuming after {Text.Size(resumed)}");
+            globals.Error.WriteLine(
+                $"{ImageManifest.Abbreviate(blob.Digest)}: resuming after {ByteSize.Format(resumed)}");
         }
     }
 
@@ -36,12 +38,12 @@ internal sealed class PushProgress(GlobalOptions globals, TimeProvider time)
             if (time.GetElapsedTime(_shownAt) >= Interval)
             {
                 _shownAt = time.GetTimestamp();
-                Show(blob, $"{Text.Size(_done)} of {Text.Size(blob.Size)}");
+                Show(blob, $"{ByteSize.Format(_done)} of {ByteSize.Format(blob.Size)}");
             }
         }
     }
 
-    public void End(ImageBlob blob) => Show(blob, $"uploaded {Text.Size(blob.Size)}");
+    public void End(ImageBlob blob) => Show(blob, $"uploaded {ByteSize.Format(blob.Size)}");
 
     private void Show(ImageBlob blob, string text)
     {

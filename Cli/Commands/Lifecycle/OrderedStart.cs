@@ -8,8 +8,8 @@ using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
 namespace SwarmOrleans.Cli.Commands.Lifecycle;
 
 /// <summary>
-/// Waits for services that start in dependency order. It keeps that order itself only for restarts, and for managers
-/// that are too old to.
+/// Waits for services that start in dependency order. The managers keep that order for starts, which are stored
+/// already. For restarts, this class sends the commands in order.
 /// </summary>
 /// <param name="globals">The global options.</param>
 /// <param name="result">The command line.</param>
@@ -47,9 +47,6 @@ internal sealed class OrderedStart(
     /// <summary>Collects the names of the optional dependencies that have failed.</summary>
     public HashSet<string> Tolerated { get; init; } = [];
 
-    /// <summary>The managers have stored the starts already, so no command is sent.</summary>
-    public bool IsStored { get; init; }
-
     /// <param name="action">Start or restart.</param>
     /// <param name="names">The services that get the command.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
@@ -57,7 +54,7 @@ internal sealed class OrderedStart(
     public async Task<IReadOnlyList<ServiceFailure>> RunAsync(
         Action action, IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
-        if (IsStored)
+        if (action == Action.Start)
         {
             foreach (var name in _graph.StartOrder(names).SelectMany(group => group))
             {
@@ -66,7 +63,7 @@ internal sealed class OrderedStart(
         }
         else
         {
-            await SendInOrderAsync(action, names, cancellationToken);
+            await RestartInOrderAsync(names, cancellationToken);
         }
 
         await WaitForAllAsync(cancellationToken);
@@ -74,8 +71,7 @@ internal sealed class OrderedStart(
         return _failures;
     }
 
-    private async Task SendInOrderAsync(
-        Action action, IReadOnlyCollection<string> names, CancellationToken cancellationToken)
+    private async Task RestartInOrderAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
         var commanded = new HashSet<string>(StringComparer.Ordinal);
         foreach (var group in _graph.StartOrder(names))
@@ -84,21 +80,16 @@ internal sealed class OrderedStart(
             var ready = WithoutBlocked(group);
             foreach (var name in ready)
             {
-                var verb = action == Action.Start ? "Starting" : "Restarting";
-                Display.Begin(name, verb, commander.Output);
+                Display.Begin(name, "Restarting", commander.Output);
             }
 
-            await commander.RunAsync(action, ready.Select(name => _services[name]), cancellationToken);
+            await commander.RunAsync(Action.Restart, ready.Select(name => _services[name]), cancellationToken);
             commanded.UnionWith(ready);
         }
 
         foreach (var name in names.Except(commanded))
         {
-            Warn($"{name} was not {(action == Action.Start ? "started" : "restarted")}, because of its dependencies");
-            if (Release?.EntryOf(_services[name].Id) is not null)
-            {
-                Release.IsAbandoned = true;
-            }
+            Warn($"{name} was not restarted, because of its dependencies");
         }
     }
 
@@ -154,7 +145,7 @@ internal sealed class OrderedStart(
     private async Task<IReadOnlyList<ServiceFailure>> WaitAsync(
         Dictionary<string, WaitGoal> goals, HashSet<string> migrations, CancellationToken cancellationToken)
     {
-        var reader = new AssessmentReader(globals.Connect(result), TimeProvider.System);
+        var reader = new AssessmentReader(globals.Connect(result));
         var wait = new StackWait(reader.ReadAsync, Display, TimeProvider.System)
         {
             Goals = goals,

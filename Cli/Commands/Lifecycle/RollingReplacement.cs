@@ -93,7 +93,7 @@ internal sealed class RollingReplacement(GlobalOptions globals, ParseResult resu
 
     private async Task WaitAsync(List<ServiceState> states, CancellationToken cancellationToken)
     {
-        var reader = new AssessmentReader(globals.Connect(result), TimeProvider.System);
+        var reader = new AssessmentReader(globals.Connect(result));
         var wait = new StackWait(reader.ReadAsync, _display, TimeProvider.System);
         var ids = states.ConvertAll(state => state.Service.Id);
         var failures = (await wait.RunAsync(ids, cancellationToken)).ToList();

@@ -23,9 +23,7 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
     public async Task StopAsync(
         IEnumerable<ServiceState> selected, IEnumerable<ServiceState> all, CancellationToken cancellationToken)
     {
-        await _commander.RequireSupportAsync(cancellationToken);
         var services = selected.ToDictionary(state => state.Name, state => state.Service);
-        await DropUnstoppableJobsAsync(services, cancellationToken);
         foreach (var group in new DependencyGraph(all.Select(state => state.Service.Spec)).StopOrder(services.Keys))
         {
             await _commander.RunAsync(Action.Stop, group.Select(name => services[name]), cancellationToken);
@@ -37,7 +35,6 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
     public async Task StartAsync(
         Action action, IReadOnlyList<ServiceState> selected, WaitGoal goal, CancellationToken cancellationToken)
     {
-        await _commander.RequireSupportAsync(cancellationToken);
         var manual = selected.Select(state => state.Service.Spec).Where(ExplicitStarts.Applies);
         StackReport.Warn(globals, manual.Select(ExplicitStarts.Describe));
         var held = selected.Where(state => KeepsPreviousSpec(action, state)).ToList();
@@ -48,8 +45,7 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
 
         var services = selected.Except(held).Select(state => state.Service).ToList();
         var commanded = selected.Except(held).Where(state => TakesCommand(action, state)).ToList();
-        var isStored = action == Action.Start && await _commander.ManagersOrderStartsAsync(cancellationToken);
-        if (isStored && commanded.Count > 0)
+        if (action == Action.Start && commanded.Count > 0)
         {
             await _commander.StoreStartsAsync(commanded.Select(state => state.Service), services, cancellationToken);
         }
@@ -60,7 +56,6 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
             Unchanged = [.. services.Select(service => service.Id)],
             Migrations = [.. StackWait.JobsAmong(services.Select(service => service.Spec))],
             Goal = goal,
-            IsStored = isStored,
         };
         var failures = await start.RunAsync(action, commanded.ConvertAll(state => state.Name), cancellationToken);
 
@@ -72,29 +67,6 @@ internal sealed class ServiceActions(GlobalOptions globals, ParseResult result, 
             held.Select(s => $"{s.Name} {verb} with its previous spec, if any: {s.Service.DependencyWait.Message}"));
         var whole = $"{selected.Count} services";
         await new FailureReport(globals, result).ThrowIfAnyAsync(failures, whole, cancellationToken);
-    }
-
-    // Managers of an earlier version cannot stop a schedule, which must not keep the other services running.
-    private async Task DropUnstoppableJobsAsync(
-        Dictionary<string, Service> services, CancellationToken cancellationToken)
-    {
-        var jobs = services.Keys.Where(name => services[name].Spec.Schedule is not null).ToList();
-        if (jobs.Count == 0
-            || await _commander.FindErrorAsync(NodeCapabilities.StoppedSchedules, cancellationToken) is not { } error)
-        {
-            return;
-        }
-
-        if (jobs.Count == services.Count)
-        {
-            throw new CommandException(error);
-        }
-
-        foreach (var name in jobs)
-        {
-            services.Remove(name);
-            StackReport.Warn(globals, [$"{name} keeps running on its schedule: {error}"]);
-        }
     }
 
     // A service that served until its stop must not stay down for a migration that has failed.

@@ -21,22 +21,6 @@ internal sealed class ServiceCommander(GlobalOptions globals, ParseResult result
     /// <summary>Gets a line for each service. Standard output is kept for JSON if that was asked for.</summary>
     public TextWriter Output { get; init; } = globals.IsJson(result) ? globals.Error : globals.Output;
 
-    /// <exception cref="CommandException">A manager has no service commands.</exception>
-    public Task RequireSupportAsync(CancellationToken cancellationToken) =>
-        CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.Lifecycle], cancellationToken);
-
-    /// <summary>Whether every manager can start services in dependency order.</summary>
-    public async Task<bool> ManagersOrderStartsAsync(CancellationToken cancellationToken) =>
-        await FindErrorAsync(NodeCapabilities.OrderedStarts, cancellationToken) is null;
-
-    /// <summary>Names a manager that lacks the capability; null if all have it.</summary>
-    public async Task<string?> FindErrorAsync(NodeCapability capability, CancellationToken cancellationToken)
-    {
-        var request = new ListNodesRequest { Filters = new() { Roles = { NodeRole.Manager } } };
-        var managers = await globals.Client(result).ListNodesAsync(request, cancellationToken: cancellationToken);
-        return capability.UnsupportedError(managers.Nodes);
-    }
-
     /// <summary>Has the managers start services, each after those of the selection that it depends on.</summary>
     public async Task StoreStartsAsync(
         IEnumerable<Service> services, IEnumerable<Service> selection, CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Monitoring;
@@ -52,12 +53,11 @@ internal sealed class EmailFlags(GlobalOptions globals)
 
     private string ReadPassword(string file)
     {
-        var buffer = new char[MaxInput];
         string password;
         try
         {
-            using var reader = new StreamReader(file == "-" ? globals.OpenInput() : File.OpenRead(file));
-            password = new string(buffer, 0, reader.ReadBlock(buffer)).TrimEnd('\r', '\n');
+            using var input = file == "-" ? globals.OpenInput() : File.OpenRead(file);
+            password = TextFiles.Read("--password-file", "the file", input, MaxInput).TrimEnd('\r', '\n');
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {

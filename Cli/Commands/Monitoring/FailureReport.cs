@@ -11,17 +11,8 @@ internal static class FailureReport
 {
     public static async Task WriteAsync(GlobalOptions globals, ParseResult result, CancellationToken cancellationToken)
     {
-        FailureForecast forecast;
-        try
-        {
-            var client = new NodeMaintenance.NodeMaintenanceClient(globals.Connect(result));
-            forecast = await client.ForecastFailuresAsync(new(), cancellationToken: cancellationToken);
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            throw new CommandException("--failures: the manager is too old for it; upgrade it first");
-        }
-
+        var client = new NodeMaintenance.NodeMaintenanceClient(globals.Connect(result));
+        var forecast = await client.ForecastFailuresAsync(new(), cancellationToken: cancellationToken);
         if (globals.IsJson(result))
         {
             globals.WriteJson(forecast);

@@ -3,6 +3,7 @@ using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Monitoring;
@@ -64,8 +65,6 @@ internal static class NotifyCommands
                 throw new CommandException("--label: a heartbeat has no message to show it in");
             }
 
-            var needed = request.Email is null ? NodeCapabilities.Notifications : NodeCapabilities.EmailNotifications;
-            await CapabilityCheck.RequireAsync(globals.Client(result), [needed], cancellationToken);
             var added = await Client(globals, result).AddChannelAsync(request, cancellationToken: cancellationToken);
             globals.WriteResult(result, added, added.Name);
         });
@@ -88,12 +87,8 @@ internal static class NotifyCommands
         throw new CommandException($"--format: must be {Formats}");
     }
 
-    private static string ReadUrl(GlobalOptions globals)
-    {
-        using var reader = new StreamReader(globals.OpenInput());
-        var buffer = new char[MaxInput];
-        return new string(buffer, 0, reader.ReadBlock(buffer)).Trim();
-    }
+    private static string ReadUrl(GlobalOptions globals) =>
+        TextFiles.Read("URL", "-", globals.OpenInput(), MaxInput).Trim();
 
     private static Command List(GlobalOptions globals)
     {

@@ -22,6 +22,7 @@ internal static class StatusCommand
         var command = new Command("status", Description) { stack, all };
         command.SetAction(async (result, cancellationToken) =>
         {
+            globals.Manager.AcceptsOldManagers = true;
             var asking = AskAsync(globals.Connect(result), result.GetValue(stack) ?? "", cancellationToken);
             var response = await StatusDeadline.WaitAsync(asking, globals, cancellationToken);
             if (globals.IsJson(result))
@@ -68,14 +69,7 @@ internal static class StatusCommand
     private static async Task<ListProblemsResponse> ListAsync(
         CallInvoker manager, string stack, CancellationToken cancellationToken)
     {
-        try
-        {
-            var request = new ListProblemsRequest { Stack = stack };
-            return await new Problems.ProblemsClient(manager).ListProblemsAsync(request, null, null, cancellationToken);
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            throw new CommandException("this manager keeps no list of problems; upgrade its swarmd, or run doctor");
-        }
+        var request = new ListProblemsRequest { Stack = stack };
+        return await new Problems.ProblemsClient(manager).ListProblemsAsync(request, null, null, cancellationToken);
     }
 }

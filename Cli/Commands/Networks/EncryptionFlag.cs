@@ -30,7 +30,6 @@ internal sealed class EncryptionFlag
             return;
         }
 
-        await CapabilityCheck.RequireAsync(client, [NodeCapabilities.EncryptNetworks], cancellationToken);
         var networks = await client.ListNetworksAsync(new ListNetworksRequest(), cancellationToken: cancellationToken);
         var plain = networks.Networks.Select(network => network.Spec).Where(IsUnencryptedOverlay);
         Warn(warnings, "these existing networks stay unencrypted", plain.Select(network => network.Annotations.Name));

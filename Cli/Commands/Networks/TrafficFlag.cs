@@ -47,11 +47,6 @@ internal sealed class TrafficFlag(GlobalOptions globals)
         }
 
         var client = globals.Client(result);
-        if (enabled)
-        {
-            await CapabilityCheck.RequireAsync(client, [NodeCapabilities.EncryptTraffic], cancellationToken);
-        }
-
         var state = await new TrafficControl.TrafficControlClient(globals.Connect(result)).SetTrafficEncryptionAsync(
             new SetTrafficEncryptionRequest { Enabled = enabled, Force = force },
             cancellationToken: cancellationToken);

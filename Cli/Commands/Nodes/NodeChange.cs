@@ -73,7 +73,8 @@ internal sealed class NodeChange(GlobalOptions globals, ParseResult result, Acti
                 return;
             }
 
-            var response = await ReadPlanAsync(request, cancellationToken);
+            var response = await globals.ExplainerClient(result)
+                .PlanNodeUpdatesAsync(request, cancellationToken: cancellationToken);
             if (response.Refusals.Count < request.Updates.Count)
             {
                 PlanOutput.WriteNodeUpdates(globals, result, response, movedServiceIds);
@@ -92,34 +93,6 @@ internal sealed class NodeChange(GlobalOptions globals, ParseResult result, Acti
         var spec = node.Spec.Clone();
         change(name, spec);
         return new UpdateNodeRequest { NodeId = node.Id, Spec = spec };
-    }
-
-    private async Task<PlanNodeUpdatesResponse> ReadPlanAsync(
-        PlanNodeUpdatesRequest request, CancellationToken cancellationToken)
-    {
-        var explainer = globals.ExplainerClient(result);
-        try
-        {
-            return await explainer.PlanNodeUpdatesAsync(request, cancellationToken: cancellationToken);
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            if (result.CommandResult.Command.Name != "drain")
-            {
-                throw new CommandException("--dry-run: the manager is too old to plan this change; upgrade it first");
-            }
-        }
-
-        // An older manager plans one drain at a time.
-        var response = new PlanNodeUpdatesResponse();
-        foreach (var update in request.Updates)
-        {
-            var drain = new PlanDrainRequest { NodeId = update.NodeId, Force = update.Spec.ForceDrain };
-            var planned = await explainer.PlanDrainAsync(drain, cancellationToken: cancellationToken);
-            response.Plans.AddRange(planned.Plans);
-        }
-
-        return response;
     }
 
     // Null if the manager gives none. It then warns in its responses to the updates, or refuses them too.
@@ -144,7 +117,7 @@ internal sealed class NodeChange(GlobalOptions globals, ParseResult result, Acti
             var explainer = globals.ExplainerClient(result);
             return await explainer.PlanNodeUpdatesAsync(request, cancellationToken: cancellationToken);
         }
-        catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented or StatusCode.PermissionDenied)
+        catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
         {
             return null;
         }

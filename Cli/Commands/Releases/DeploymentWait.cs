@@ -123,7 +123,7 @@ internal sealed class DeploymentWait
     private string ReadinessAdvice(string service)
     {
         var spec = StackPlans.ServicesOf(_response).Find(change => change.Name == service)?.NewSpec;
-        if (spec is not null && NodeCapabilities.Readiness.IsUsedByService(spec))
+        if (spec?.Annotations.Labels.ContainsKey(SettingLabels.Prefix + "ready") == true)
         {
             return "";
         }

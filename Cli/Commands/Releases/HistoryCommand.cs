@@ -34,8 +34,6 @@ internal sealed class HistoryCommand(GlobalOptions globals, ProjectInput? projec
             {
                 throw new CommandException($"{_stack.Noun} {name} is not deployed");
             }
-
-            await CapabilityCheck.RequireAsync(client, [NodeCapabilities.Releases], cancellationToken);
         }
 
         if (globals.IsJson(result))
@@ -60,15 +58,8 @@ internal sealed class HistoryCommand(GlobalOptions globals, ProjectInput? projec
 
     private async Task<List<Release>> ListAsync(ParseResult result, string name, CancellationToken cancellationToken)
     {
-        try
-        {
-            var client = new ReleaseControl.ReleaseControlClient(globals.Connect(result));
-            var request = new ListReleasesRequest { Stack = name };
-            return [.. (await client.ListReleasesAsync(request, cancellationToken: cancellationToken)).Releases];
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            throw new CommandException("cannot use releases: not supported by this manager; upgrade swarmd");
-        }
+        var client = new ReleaseControl.ReleaseControlClient(globals.Connect(result));
+        var request = new ListReleasesRequest { Stack = name };
+        return [.. (await client.ListReleasesAsync(request, cancellationToken: cancellationToken)).Releases];
     }
 }

@@ -41,21 +41,6 @@ internal sealed class MigrationWait(GlobalOptions globals, ParseResult result, s
         }
     }
 
-    /// <summary>Applies the rule to a dry run, for older managers.</summary>
-    /// <exception cref="CommandException">A migration still runs at the limit.</exception>
-    public async Task PredictAsync(
-        IReadOnlySet<string> migrations, Func<Task<DeployStackResponse>> planAsync, CancellationToken cancellationToken)
-    {
-        var states = await StackState.ReadAsync(globals.Connect(result), project, cancellationToken);
-        var running = states.Where(state => migrations.Contains(state.Name) && IsOnFirstAttempt(state)).ToList();
-        if (running.Count > 0)
-        {
-            var plan = await planAsync();
-            running.RemoveAll(state => !RunningMigrations.IsInterruptedBy(state.Service.Spec, plan.Changes));
-            await WaitAsync(running, cancellationToken);
-        }
-    }
-
     private static bool IsOnFirstAttempt(ServiceState state) => RunningMigrations.IsOnFirstAttempt(state.Assessment);
 
     private static CommandException Refusal(ServiceState state, TimeSpan limit)

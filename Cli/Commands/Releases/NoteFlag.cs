@@ -39,18 +39,12 @@ internal sealed class NoteFlag() : Option<string?>("--message", "-m")
     }
 
     /// <summary>Warns if no release has the message that was given.</summary>
-    public async Task WarnIfLostAsync(
-        GlobalOptions globals, ParseResult result, DeployStackResponse response, CancellationToken cancellationToken)
+    public void WarnIfLost(GlobalOptions globals, ParseResult result, DeployStackResponse response)
     {
         var message = Read(result).Message;
-        if (message.Length == 0 || response.Release?.Message == message)
+        if (message.Length > 0 && response.Release?.Message != message)
         {
-            return;
+            StackReport.Warn(globals, ["--message was not stored: this command has made no release"]);
         }
-
-        var request = new ListNodesRequest { Filters = new() { Roles = { NodeRole.Manager } } };
-        var managers = await globals.Client(result).ListNodesAsync(request, cancellationToken: cancellationToken);
-        var cause = NodeCapabilities.Releases.UnsupportedError(managers.Nodes) ?? "this command has made no release";
-        StackReport.Warn(globals, [$"--message was not stored: {cause}"]);
     }
 }

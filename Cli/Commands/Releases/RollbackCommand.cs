@@ -69,7 +69,6 @@ internal sealed class RollbackCommand(GlobalOptions globals, ProjectInput? proje
             DryRun = result.GetValue(_dryRun),
             Note = _note.Read(result),
         };
-        await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.Releases], cancellationToken);
         var client = new ReleaseControl.ReleaseControlClient(globals.Connect(result));
         var response = await WaitGuard.SendAsync(
             () => client.RollBackStackAsync(request, cancellationToken: cancellationToken).ResponseAsync,
@@ -83,8 +82,7 @@ internal sealed class RollbackCommand(GlobalOptions globals, ProjectInput? proje
 
         var wait = new DeploymentWait(globals, result, stack, response);
         wait.Announce();
-        await wait.GuardAsync(
-            () => _note.WarnIfLostAsync(globals, result, response, cancellationToken), cancellationToken);
+        _note.WarnIfLost(globals, result, response);
         List<Service> deployed = [];
         await wait.GuardAsync(ListAsync, cancellationToken);
         await _wait.WaitAsync(globals, result, wait, AwaitedServices(response, deployed), cancellationToken);

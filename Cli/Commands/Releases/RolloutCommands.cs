@@ -49,13 +49,9 @@ internal static class RolloutCommands
                     throw new CommandException("--to: revisions are numbered from 1");
                 }
             }
-            else if (await CapabilityCheck.ManagersAdmitAsync(client, cancellationToken))
-            {
-                request.Rollback = UpdateServiceRequest.Types.Rollback.Previous;
-            }
             else
             {
-                await ChooseTargetAsync(globals, client, request, cancellationToken);
+                request.Rollback = UpdateServiceRequest.Types.Rollback.Previous;
             }
 
             var updated = await UpdateAsync(globals, result, client, request, cancellationToken);
@@ -115,25 +111,6 @@ internal static class RolloutCommands
             await (wait?.WaitAsync(globals, result, updated, cancellationToken) ?? Task.CompletedTask);
         });
         return command;
-    }
-
-    // For older managers (REL-6).
-    private static async Task ChooseTargetAsync(
-        GlobalOptions globals,
-        ControlRpc.ControlClient client,
-        UpdateServiceRequest request,
-        CancellationToken cancellationToken)
-    {
-        var lookup = new GetServiceRequest { ServiceId = request.ServiceId };
-        var found = await client.GetServiceAsync(lookup, cancellationToken: cancellationToken);
-        if (FailedRollouts.DetourOf(found.Service, found.Revisions) is not { } detour)
-        {
-            request.Rollback = UpdateServiceRequest.Types.Rollback.Previous;
-            return;
-        }
-
-        request.RollbackTo = detour.Revision ?? throw new CommandException(detour.Message);
-        await globals.Error.WriteLineAsync($"Warning: {detour.Message}");
     }
 
     private static UpdateServiceRequest RequestFor(Service service) =>

@@ -64,6 +64,6 @@ internal sealed class StackWaitFlags
         }
 
         Task<IReadOnlyList<ServiceAssessment>> ReadAsync(IReadOnlyCollection<string> ids, CancellationToken stop) =>
-            new AssessmentReader(globals.Connect(result), TimeProvider.System).ReadAsync(ids, stop);
+            new AssessmentReader(globals.Connect(result)).ReadAsync(ids, stop);
     }
 }

@@ -18,7 +18,7 @@ internal static class CertificateReport
         request.WithdrawnCertificates.Count > 0
         || stored.Spec.CertificateSecrets.Except(request.Spec.CertificateSecrets).Any();
 
-    /// <summary>Names the hosts that have lost their certificate: on request, or with an older manager.</summary>
+    /// <summary>Names the hosts that have lost their certificate on request.</summary>
     public static IEnumerable<string> WarningsOf(ListRoutesResponse before, ListRoutesResponse after)
     {
         var covered = before.Routes.Where(r => r.Certificate?.NotAfter is not null).Select(r => r.Route.Host);

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using Google.Protobuf;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Compose.Grammars;
 
 namespace SwarmOrleans.Cli.Commands.Routes;
 
@@ -29,9 +30,8 @@ internal static class HmacKeyFile
     {
         try
         {
-            using var reader = new StreamReader(file == "-" ? openInput() : File.OpenRead(file));
-            var buffer = new char[MaxLength + 1];
-            return new string(buffer, 0, reader.ReadBlock(buffer));
+            using var input = file == "-" ? openInput() : File.OpenRead(file);
+            return TextFiles.Read(Flag, "the file", input, MaxLength + 1);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -27,12 +27,9 @@ internal static class IngressCommands
         var flags = new IngressFlags(command);
         command.SetAction(async (result, cancellationToken) =>
         {
-            await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.Routes], cancellationToken);
             var (client, info) = await ReadAsync(globals, result, cancellationToken);
             var previous = info.Spec.Acme;
             var request = flags.RequestFor(result, info, globals.OpenInput);
-            var needed = await CapabilitiesForAsync(client, previous, request, cancellationToken);
-            await CapabilityCheck.RequireAsync(globals.Client(result), needed, cancellationToken);
             info = await UpdateAsync(globals, client, info, request, cancellationToken);
             foreach (var line in AcmeReport.LinesOf(previous, request, info).Concat(CertificateReport.LinesOf(info)))
             {
@@ -42,8 +39,7 @@ internal static class IngressCommands
             var count = 0;
             if (!result.GetValue(detach))
             {
-                var withoutLog = await NodesWithoutLogAsync(globals, result, info.Spec, cancellationToken);
-                count = await WaitAsync(client, info.Spec, withoutLog, cancellationToken);
+                count = await WaitAsync(client, info.Spec, cancellationToken);
             }
 
             var nodes = count == 1 ? "1 node" : $"{count} nodes";
@@ -129,10 +125,9 @@ internal static class IngressCommands
                 summary.Add("Former CA", AcmeReport.Describe(former));
             }
 
-            var withoutLog = await NodesWithoutLogAsync(globals, result, spec, cancellationToken);
             foreach (var proxy in proxies.Proxies)
             {
-                summary.Add("Proxy", $"{proxy.Hostname}: {ProblemOf(proxy, spec, withoutLog) ?? "serving"}");
+                summary.Add("Proxy", $"{proxy.Hostname}: {ProblemOf(proxy, spec) ?? "serving"}");
             }
 
             summary.WriteTo(globals.Output);
@@ -157,61 +152,14 @@ internal static class IngressCommands
         return (client, await client.GetIngressAsync(new GetIngressRequest(), cancellationToken: cancellationToken));
     }
 
-    private static async Task<List<NodeCapability>> CapabilitiesForAsync(
-        Client client, AcmeSpec? previous, UpdateIngressRequest request, CancellationToken cancellationToken)
-    {
-        var needed = new List<NodeCapability>();
-        if (request.Spec.DisableAccessLog)
-        {
-            needed.Add(NodeCapabilities.AccessLog);
-        }
-
-        if (request.RotateLocalCa || request.Spec is { NeedsCurrentProxies: true } or { Console: not null })
-        {
-            needed.Add(NodeCapabilities.EdgeOptions);
-        }
-
-        var acme = request.Spec.Acme;
-        if (request.Reissue || !request.EabHmacKey.IsEmpty || acme is { EabKeyId.Length: > 0 })
-        {
-            needed.Add(NodeCapabilities.AcmeOptions);
-        }
-        else if (acme is not null && acme.Directory != previous?.Directory)
-        {
-            // An older leader would replace every certificate.
-            var list = await client.ListRoutesAsync(new ListRoutesRequest(), cancellationToken: cancellationToken);
-            if (list.Routes.Any(r => r.Certificate is { Source: Source.Acme or Source.None, NotAfter: not null }))
-            {
-                needed.Add(NodeCapabilities.AcmeOptions);
-            }
-        }
-
-        return needed;
-    }
-
-    // Older nodes keep no access log, and need not report that it is off.
-    private static async Task<HashSet<string>> NodesWithoutLogAsync(
-        GlobalOptions globals, ParseResult result, IngressSpec spec, CancellationToken cancellationToken)
-    {
-        if (!spec.DisableAccessLog)
-        {
-            return [];
-        }
-
-        var control = globals.Client(result);
-        var list = await control.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken);
-        return [.. list.Nodes.Where(node => !NodeCapabilities.AccessLog.IsSupportedBy(node)).Select(node => node.Id)];
-    }
-
     // Each poll waits for a proxy that is starting. Returns the number of proxies.
-    private static async Task<int> WaitAsync(
-        Client client, IngressSpec spec, HashSet<string> withoutLog, CancellationToken cancellationToken)
+    private static async Task<int> WaitAsync(Client client, IngressSpec spec, CancellationToken cancellationToken)
     {
         for (var poll = 1; ; poll++)
         {
             var proxies = (await client.ListProxiesAsync(new ListProxiesRequest(), cancellationToken: cancellationToken)).Proxies;
-            var problems = proxies.Where(p => ProblemOf(p, spec, withoutLog) is not null)
-                .Select(p => $"{p.Hostname}: {ProblemOf(p, spec, withoutLog)}").ToList();
+            var problems = proxies.Where(p => ProblemOf(p, spec) is not null)
+                .Select(p => $"{p.Hostname}: {ProblemOf(p, spec)}").ToList();
             if (problems.Count == 0)
             {
                 return proxies.Count > 0 ? proxies.Count : throw new CommandException("the settings are saved, but no node that is up matches the constraints");
@@ -226,23 +174,18 @@ internal static class IngressCommands
         }
     }
 
-    private static string? ProblemOf(ProxyStatus proxy, IngressSpec spec, HashSet<string> withoutLog)
+    private static string? ProblemOf(ProxyStatus proxy, IngressSpec spec)
     {
         if (proxy.Settings is not { } actual)
         {
             return proxy.Problem;
         }
 
-        if (spec.NeedsCurrentProxies && !proxy.HasRouteProtection)
-        {
-            return "it ignores --proxy-protocol-from and --default-sni: upgrade swarmd there";
-        }
-
         var hasEdge = actual.ProxyProtocolFrom.Equals(spec.ProxyProtocolFrom) && actual.DefaultSni == spec.DefaultSni;
         var hasPorts = actual.HttpPort == spec.HttpPort
             && actual.HttpsPort == spec.HttpsPort
             && actual.ListenAddress == spec.ListenAddress;
-        var hasLogSetting = actual.DisableAccessLog == spec.DisableAccessLog || withoutLog.Contains(proxy.NodeId);
+        var hasLogSetting = actual.DisableAccessLog == spec.DisableAccessLog;
         var isCurrent = hasPorts && hasEdge && hasLogSetting && actual.TrustedProxies.Equals(spec.TrustedProxies);
         return isCurrent ? null : "it has the previous settings";
     }

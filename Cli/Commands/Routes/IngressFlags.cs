@@ -3,6 +3,7 @@ using System.Text;
 using Google.Protobuf.Collections;
 using SwarmOrleans.Cli.Flags;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Compose.Grammars;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Routes;
@@ -39,7 +40,8 @@ internal sealed class IngressFlags
             (s, v) => s.DisableAccessLog = !v);
         Add<string>("--acme-email", "order certificates from an ACME CA with this contact address, and accept its terms of service", (s, v) => AcmeOf(s).Email = v);
         Add<string>("--acme-ca", "PEM file with the roots to trust for the directory; none for the system's", (s, v) =>
-            AcmeOf(s).CaCertificates = v == None ? "" : Encoding.UTF8.GetString(InputFiles.Read("--acme-ca", v)).TrimStart('\uFEFF'));
+            AcmeOf(s).CaCertificates =
+                v == None ? "" : TextFiles.Decode("--acme-ca", v, InputFiles.Read("--acme-ca", v)));
         Add<string>("--acme-directory", "URL of the ACME directory, Let's Encrypt's by default; none stops ordering", (s, v) =>
             s.Acme = v == None ? null : new AcmeSpec(AcmeOf(s)) { Directory = v.Length > 0 ? v : throw new InvalidValueException("--acme-directory", v, "must not be empty") });
         Add<string>(

@@ -43,8 +43,6 @@ internal sealed class MaintenanceCommand(GlobalOptions globals, ProjectInput inp
     private async Task SetAsync(ParseResult result, SetMaintenanceRequest request, CancellationToken cancellationToken)
     {
         request.Stack = await input.ReadNameAsync(result, cancellationToken);
-        await CapabilityCheck.RequireAsync(
-            globals.Client(result), [NodeCapabilities.StackMaintenance], cancellationToken);
         var client = new IngressControl.IngressControlClient(globals.Connect(result));
         var response = await client.SetMaintenanceAsync(request, cancellationToken: cancellationToken);
         StackReport.Warn(globals, response.Warnings);

@@ -63,11 +63,6 @@ internal sealed class RouteLogsCommand(GlobalOptions globals)
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
         var request = RequestOf(result);
-        if (request.Filter.Until is not null)
-        {
-            await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.History], cancellationToken);
-        }
-
         var client = new AccessLogs.AccessLogsClient(globals.Connect(result));
         try
         {
@@ -76,10 +71,6 @@ internal sealed class RouteLogsCommand(GlobalOptions globals)
             {
                 Print(result, call.ResponseStream.Current);
             }
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            throw new CommandException("cannot use the access log: not supported by this manager; upgrade swarmd");
         }
         catch (Exception e) when (request.Follow && cancellationToken.IsCancellationRequested
             && e is RpcException or OperationCanceledException)

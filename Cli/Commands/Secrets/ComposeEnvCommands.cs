@@ -66,7 +66,7 @@ internal sealed class ComposeEnvCommands(GlobalOptions globals, ProjectInput inp
         command.SetAction(async (result, cancellationToken) =>
         {
             var request = new ListVariablesRequest { Stack = await input.ReadNameAsync(result, cancellationToken) };
-            var client = await ConnectAsync(result, cancellationToken);
+            var client = Connect(result);
             var stored = (await client.ListVariablesAsync(request, cancellationToken: cancellationToken)).Variables;
             if (globals.IsJson(result))
             {
@@ -104,19 +104,12 @@ internal sealed class ComposeEnvCommands(GlobalOptions globals, ProjectInput inp
         ParseResult result, UpdateVariablesRequest request, CancellationToken cancellationToken)
     {
         request.Stack = await input.ReadNameAsync(result, cancellationToken);
-        var client = await ConnectAsync(result, cancellationToken);
+        var client = Connect(result);
         var response = await client.UpdateVariablesAsync(request, cancellationToken: cancellationToken);
         var settings = request.Values.Keys.Where(name => name.StartsWith("COMPOSE_", StringComparison.Ordinal));
         StackReport.Warn(
             globals, settings.Select(name => $"a stored {name} does not configure swarmctl; keep it in each checkout"));
         StackReport.Warn(globals, response.Warnings);
-        var mayHaveLostReferences = request.Templates.Count > 0 && response.Warnings.Count == 0;
-        if (mayHaveLostReferences && !await CapabilityCheck.ManagersSupportAsync(
-            globals.Client(result), NodeCapabilities.VariableReferences, cancellationToken))
-        {
-            StackReport.Warn(globals, ["an older manager keeps no references; import again after the upgrade"]);
-        }
-
         var reach = await VariableReach.ReadAsync(input, result, request, cancellationToken);
         StackReport.Warn(globals, reach.Warnings);
         Report(result, request.Stack, response, reach.AppliesToAny);
@@ -149,11 +142,5 @@ internal sealed class ComposeEnvCommands(GlobalOptions globals, ProjectInput inp
         }
     }
 
-    private async Task<VariableControl.VariableControlClient> ConnectAsync(
-        ParseResult result, CancellationToken cancellationToken)
-    {
-        await CapabilityCheck.RequireAsync(
-            globals.Client(result), [NodeCapabilities.StoredVariables], cancellationToken);
-        return new VariableControl.VariableControlClient(globals.Connect(result));
-    }
+    private VariableControl.VariableControlClient Connect(ParseResult result) => new(globals.Connect(result));
 }

@@ -146,18 +146,11 @@ internal static class ExplainCommands
     private static async Task WriteProblemsAsync(
         GlobalOptions globals, ParseResult result, string serviceId, CancellationToken cancellationToken)
     {
-        try
+        var response = await new Problems.ProblemsClient(globals.Connect(result))
+            .ListProblemsAsync(new() { ObjectId = serviceId }, cancellationToken: cancellationToken);
+        foreach (var problem in response.Problems.Where(problem => problem.Object.Id == serviceId))
         {
-            var response = await new Problems.ProblemsClient(globals.Connect(result))
-                .ListProblemsAsync(new() { ObjectId = serviceId }, cancellationToken: cancellationToken);
-            foreach (var problem in response.Problems.Where(problem => problem.Object.Id == serviceId))
-            {
-                await globals.Output.WriteLineAsync($"{Text.Upper(problem.Severity)} in status: {problem.Cause}");
-            }
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            // An older manager keeps no list.
+            await globals.Output.WriteLineAsync($"{Text.Upper(problem.Severity)} in status: {problem.Cause}");
         }
     }
 

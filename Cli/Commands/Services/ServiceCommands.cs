@@ -61,7 +61,7 @@ internal static class ServiceCommands
                 return;
             }
 
-            var counts = await new AssessmentReader(globals.Connect(result), TimeProvider.System)
+            var counts = await new AssessmentReader(globals.Connect(result))
                 .CountAsync(services, cancellationToken);
             if (result.GetValue(format) is { Length: > 0 } template)
             {
@@ -115,7 +115,7 @@ internal static class ServiceCommands
                 return;
             }
 
-            var counts = await new AssessmentReader(globals.Connect(result), TimeProvider.System)
+            var counts = await new AssessmentReader(globals.Connect(result))
                 .CountAsync([service], cancellationToken);
             ServiceSummary.Write(globals.Output, service, Replicas(service, counts[service.Id]));
             globals.Output.WriteLine();

@@ -42,7 +42,6 @@ internal static class ServiceCreateCommand
             var client = globals.Client(result);
             await networks.ApplyAsync(client, result, spec, cancellationToken);
             await files.ApplyAsync(client, result, spec, cancellationToken);
-            await CapabilityCheck.RequireAsync(client, CapabilityCheck.NeededFor(null, spec), cancellationToken);
             if (result.GetValue(dryRun))
             {
                 await PlanOutput.PlanAsync(globals, result, new PlanServiceRequest { Spec = spec }, cancellationToken);

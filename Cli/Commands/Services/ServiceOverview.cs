@@ -19,7 +19,7 @@ internal static class ServiceOverview
         GlobalOptions globals, ParseResult result, List<Service> services, CancellationToken cancellationToken)
     {
         var manager = globals.Connect(result);
-        var assessments = await new AssessmentReader(manager, TimeProvider.System)
+        var assessments = await new AssessmentReader(manager)
             .ReadAsync(services.ConvertAll(service => service.Id), cancellationToken);
         var addresses = await ServiceAddresses.ReadAsync(manager, services, cancellationToken);
         var listed = await globals.Client(result).ListNodesAsync(new(), cancellationToken: cancellationToken);

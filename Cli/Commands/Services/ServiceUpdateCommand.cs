@@ -52,7 +52,6 @@ internal static class ServiceUpdateCommand
                 throw new CommandException(result.GetValue(rollback) ? "--rollback: conflicts with flags that change the service" : "no changes detected");
             }
 
-            await CapabilityCheck.RequireAsync(client, CapabilityCheck.NeededFor(service.Spec, spec), cancellationToken);
             var request = new UpdateServiceRequest
             {
                 ServiceId = service.Id,

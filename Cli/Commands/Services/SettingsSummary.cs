@@ -1,5 +1,6 @@
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 using RouteGrammar = SwarmOrleans.Compose.Grammars.Routes;
 
 namespace SwarmOrleans.Cli.Commands.Services;
@@ -43,7 +44,8 @@ internal static class SettingsSummary
         if (spec.Autoscale is { } scale)
         {
             summary.Add("Autoscale", $"{Math.Max(1, scale.MinReplicas)} to {scale.MaxReplicas} replicas").Add(" CPU target", scale.TargetNanoCpus > 0 ? $"{scale.TargetNanoCpus / 1e9}" : null)
-                .Add(" Memory target", scale.TargetMemoryBytes > 0 ? Text.Size(scale.TargetMemoryBytes) : null).Add(" Window", scale.StabilizationWindow is { } window ? Text.Span(window) : null);
+                .Add(" Memory target", scale.TargetMemoryBytes > 0 ? ByteSize.Format(scale.TargetMemoryBytes) : null)
+                .Add(" Window", scale.StabilizationWindow is { } window ? Text.Span(window) : null);
         }
 
         if (spec.Update?.Canary is { } canary)

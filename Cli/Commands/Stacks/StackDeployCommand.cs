@@ -33,9 +33,7 @@ internal static class StackDeployCommand
             var source = await input.ReadAsync(globals, result, cancellationToken);
             var variables = await stored.AddAsync(result, result.GetValue(name)!, source.Variables, cancellationToken);
             var stack = (source with { Variables = variables }).Read(globals, result.GetValue(name)!);
-            var beginning = await CapabilityCheck.ManagersAdmitAsync(globals.Client(result), cancellationToken)
-                ? await deployment.BeginAsync(result, result.GetValue(name)!, cancellationToken)
-                : 0;
+            var beginning = await deployment.BeginAsync(result, result.GetValue(name)!, cancellationToken);
             StackReport.Warn(globals, await ExternalVolumes.FindMissingAsync(globals.Connect(result), stack, cancellationToken));
             var request = await deployment.RequestAsync(result, result.GetValue(name)!, stack, cancellationToken);
             await ProjectEnvironment.RequireAsync(globals, result, request.Name, stack.Environment, cancellationToken);
@@ -54,8 +52,7 @@ internal static class StackDeployCommand
             var services = StackPlans.ServicesOf(response);
             var outcome = new DeploymentWait(globals, result, scope, response);
             outcome.Announce();
-            await outcome.GuardAsync(
-                () => message.WarnIfLostAsync(globals, result, response, cancellationToken), cancellationToken);
+            message.WarnIfLost(globals, result, response);
             await wait.WaitAsync(globals, result, outcome, services, cancellationToken);
             return 0;
         });

@@ -71,27 +71,12 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
             ResolveImage = Enum.Parse<DeployStackRequest.Types.ResolveImage>(resolve, ignoreCase: true),
             StoreImages = result.GetValue(_storeImages),
         };
-        if (request.StoreImages)
-        {
-            await CapabilityCheck.RequireAsync(
-                globals.Client(result), [NodeCapabilities.RegistryCopies], cancellationToken);
-        }
-
         if (result.GetValue(_login))
         {
             await AddRegistryAuthAsync(request, cancellationToken);
         }
 
         return request;
-    }
-
-    /// <summary>Makes a dry run of the request, and prints nothing.</summary>
-    public Task<DeployStackResponse> PlanAsync(
-        ParseResult result, DeployStackRequest request, Stack stack, CancellationToken cancellationToken)
-    {
-        var client = new StacksRpc.StacksClient(globals.Connect(result));
-        var dryRun = new DeployStackRequest(request) { DryRun = true, StartsServices = false };
-        return DeployAsync(client, dryRun, stack.Locations, cancellationToken);
     }
 
     /// <summary>Sends the request, and prints its warnings.</summary>
@@ -102,9 +87,6 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
         Stack stack,
         CancellationToken cancellationToken)
     {
-        var specs = request.Services.Append(request.OneOffService).OfType<ServiceSpec>();
-        var needed = specs.SelectMany(s => CapabilityCheck.NeededFor(null, s));
-        await CapabilityCheck.RequireAsync(globals.Client(result), needed, cancellationToken);
         var client = new StacksRpc.StacksClient(globals.Connect(result));
         var response = await WaitGuard.SendAsync(
             () => DeployAsync(client, request, stack.Locations, cancellationToken),
@@ -146,8 +128,7 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
         }
     }
 
-    // Managers of earlier releases name the object only at the start of the message.
-    private static string SubjectOf(RpcException error) => ErrorInfo.Of(error)?.Subject ?? error.Status.Detail.Split(": ")[0];
+    private static string SubjectOf(RpcException error) => ErrorInfo.Of(error)?.Subject ?? "";
 
     private static async Task AddRegistryAuthAsync(DeployStackRequest request, CancellationToken cancellationToken)
     {

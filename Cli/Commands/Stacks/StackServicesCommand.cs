@@ -42,7 +42,7 @@ internal static class StackServicesCommand
                 return;
             }
 
-            var statuses = await new AssessmentReader(globals.Connect(result), TimeProvider.System)
+            var statuses = await new AssessmentReader(globals.Connect(result))
                 .CountAsync(services, cancellationToken);
             if (flags.Format(result) is not null || flags.IsQuiet(result))
             {

@@ -22,7 +22,6 @@ internal sealed class ConvertCommand(GlobalOptions globals, ControlClient client
         command.SetAction(async (result, cancellationToken) =>
         {
             var (client, limit) = (globals.Client(result), Compose.Grammars.Durations.Parse(timeout.Name, result.GetValue(timeout)!).ToTimeSpan());
-            await CapabilityCheck.RequireAsync(client, [NodeCapabilities.Migration], cancellationToken);
             var convert = new ConvertCommand(globals, client, await Lookup.ClusterAsync(client, "default", cancellationToken), limit);
             var plan = await convert.PlanAsync(cancellationToken);
             var chosen = await convert.ChooseAsync(plan, result.GetValue(services) ?? [], cancellationToken);

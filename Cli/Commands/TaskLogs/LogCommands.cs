@@ -70,7 +70,7 @@ internal sealed class LogCommands
         {
             var client = _globals.Client(result);
             await RefuseLineCountAsync(result, cancellationToken);
-            var request = await RequestOfAsync(result, cancellationToken);
+            var request = RequestOf(result);
             var targets = new LogTargets(_globals.Connect(result), request);
             await select(result, targets, result.GetValue(_names)!, cancellationToken);
             request.Options.Follow &= targets.CanBeFollowed;
@@ -116,14 +116,9 @@ internal sealed class LogCommands
         }
     }
 
-    private async Task<SubscribeLogsRequest> RequestOfAsync(ParseResult result, CancellationToken cancellationToken)
+    private SubscribeLogsRequest RequestOf(ParseResult result)
     {
         var request = new SubscribeLogsRequest { Options = Options(result), Selector = new LogSelector() };
-        if (request.Options.Until is not null)
-        {
-            await CapabilityCheck.RequireAsync(_globals.Client(result), [NodeCapabilities.History], cancellationToken);
-        }
-
         if (request.Options is { Since: not null } or { Until: not null })
         {
             request.Saved = new SavedLogSelector();

@@ -4,11 +4,12 @@ using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Cli.Commands.TaskLogs;
 
 /// <summary>The flags of <c>cluster update</c> for saved logs.</summary>
-internal sealed class LogRetentionFlags(GlobalOptions globals)
+internal sealed class LogRetentionFlags
 {
     private readonly Option<string?> _age = new("--log-retention")
     {
@@ -22,7 +23,7 @@ internal sealed class LogRetentionFlags(GlobalOptions globals)
 
     public static string Describe(LogRetention? retention)
     {
-        var quota = retention is { QuotaBytes: > 0 } ? Text.Size(retention.QuotaBytes) : "the default quota";
+        var quota = retention is { QuotaBytes: > 0 } ? ByteSize.Format(retention.QuotaBytes) : "the default quota";
         return retention?.MaxAge switch
         {
             { Seconds: 0 } => "off",
@@ -37,7 +38,7 @@ internal sealed class LogRetentionFlags(GlobalOptions globals)
         command.Add(_quota);
     }
 
-    public async Task ApplyAsync(ParseResult result, ClusterSpec spec, CancellationToken cancellationToken)
+    public void Apply(ParseResult result, ClusterSpec spec)
     {
         var age = result.GetValue(_age);
         var quota = result.GetValue(_quota);
@@ -56,11 +57,5 @@ internal sealed class LogRetentionFlags(GlobalOptions globals)
         {
             spec.LogRetention.QuotaBytes = Sizes.Parse(_quota.Name, quota);
         }
-
-        var client = globals.Client(result);
-        await CapabilityCheck.RequireAsync(client, [NodeCapabilities.History], cancellationToken);
-        var nodes = await client.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellationToken);
-        var older = nodes.Nodes.Where(n => n.Description is not null && !NodeCapabilities.History.IsSupportedBy(n));
-        StackReport.Warn(globals, older.Select(n => $"node {Lookup.NameOf(n)} ignores this until it is upgraded"));
     }
 }

@@ -4,6 +4,7 @@ using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Cli.Commands.Volumes;
 
@@ -22,7 +23,7 @@ internal static class ClaimCommands
         var command = new Command("move", "Move a local volume, its tasks and their other volumes to another node") { name, to, from, force, detach };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var client = await globals.LocalVolumesAsync(result, cancellationToken);
+            var client = globals.LocalVolumes(result);
             var request = await RequestAsync(globals, result, to, from, cancellationToken);
             request.Force = result.GetValue(force);
             var move = await client.MoveLocalVolumeAsync(request, cancellationToken: cancellationToken);
@@ -44,7 +45,7 @@ internal static class ClaimCommands
         var command = new Command("claim", "Make tasks use a node's existing copy of a local volume") { new Argument<string>("VOLUME"), node, from };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var client = await globals.LocalVolumesAsync(result, cancellationToken);
+            var client = globals.LocalVolumes(result);
             var claim = await client.ClaimLocalVolumeAsync(await RequestAsync(globals, result, node, from, cancellationToken), cancellationToken: cancellationToken);
             await new OperationWait(globals, result).FinishAsync(claim, cancellationToken);
         });
@@ -58,7 +59,7 @@ internal static class ClaimCommands
         command.SetAction(async (result, cancellationToken) =>
         {
             var request = await RequestAsync(globals, result, node, null, cancellationToken);
-            await (await globals.LocalVolumesAsync(result, cancellationToken)).ReleaseLocalVolumeAsync(request, cancellationToken: cancellationToken);
+            await globals.LocalVolumes(result).ReleaseLocalVolumeAsync(request, cancellationToken: cancellationToken);
             globals.Output.WriteLine(request.Volume);
         });
         return command;
@@ -68,14 +69,15 @@ internal static class ClaimCommands
     /// <returns>In a dry run, the services that would move with them.</returns>
     public static async Task<List<string>> MoveAllAsync(GlobalOptions globals, ParseResult result, string node, bool isDryRun, CancellationToken cancellationToken)
     {
-        var client = await globals.LocalVolumesAsync(result, cancellationToken);
+        var client = globals.LocalVolumes(result);
         var request = new PlanVolumeMovesRequest { NodeId = (await Lookup.NodeAsync(globals.Client(result), node, cancellationToken)).Id };
         for (var round = 0; round < MaxDrainRounds; round++)
         {
             var moves = (await client.PlanVolumeMovesAsync(request, cancellationToken: cancellationToken)).Moves;
             if (isDryRun || moves.Count == 0)
             {
-                moves.ToList().ForEach(m => globals.WriteResult(result, m, $"Would run the {m.Title} ({Text.Size(m.TotalBytes)})."));
+                moves.ToList().ForEach(
+                    m => globals.WriteResult(result, m, $"Would run the {m.Title} ({ByteSize.Format(m.TotalBytes)})."));
                 return [.. moves.SelectMany(m => m.ServiceIds)];
             }
 

@@ -41,7 +41,6 @@ internal static class ClusterVolumeCommands
         var command = BatchCommand.Command(globals, "detach", "Force cluster volumes off a lost node", "VOLUME", async (result, name, cancellationToken) =>
         {
             var client = globals.Client(result);
-            await CapabilityCheck.RequireAsync(client, [NodeCapabilities.ClusterVolumes], cancellationToken);
             var volume = await Lookup.VolumeAsync(client, name, cancellationToken);
             var nodeId = volume.StatusOn(result.GetValue(node)!)?.NodeId ?? (await Lookup.NodeAsync(client, result.GetValue(node)!, cancellationToken)).Id;
             await new VolumeAttachments.VolumeAttachmentsClient(globals.Connect(result))

@@ -12,19 +12,14 @@ internal static class ExternalVolumes
     {
         var (client, missing) = (new LocalVolumeControl.LocalVolumeControlClient(invoker), new List<string>());
         var mounted = stack.Services.SelectMany(s => s.Task.Container.Mounts).Where(m => m.Type == Mount.Types.Type.Volume && !m.Source.Contains('{', StringComparison.Ordinal));
-        try
+        foreach (var name in stack.ExternalVolumes.Intersect(mounted.Select(m => m.Source)))
         {
-            foreach (var name in stack.ExternalVolumes.Intersect(mounted.Select(m => m.Source)))
+            var request = new ListLocalVolumesRequest { Volume = name };
+            if ((await client.ListLocalVolumesAsync(request, cancellationToken: cancellationToken)).Volumes.Count == 0)
             {
-                if ((await client.ListLocalVolumesAsync(new ListLocalVolumesRequest { Volume = name }, cancellationToken: cancellationToken)).Volumes.Count == 0)
-                {
-                    missing.Add($"no node reports the external volume {name}; create it on a node with \"docker volume create {name}\"");
-                }
+                missing.Add($"no node reports the external volume {name}; "
+                    + $"create it on a node with \"docker volume create {name}\"");
             }
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            // Managers of earlier releases have no inventory.
         }
 
         return missing;

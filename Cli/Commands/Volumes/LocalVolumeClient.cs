@@ -13,12 +13,8 @@ internal static class LocalVolumeClient
 
     public static Option<string?> FromOption() => new("--from") { Description = "node that gives up its claims; needed if several have some" };
 
-    /// <exception cref="CommandException">A manager is too old.</exception>
-    public static async Task<LocalVolumeControl.LocalVolumeControlClient> LocalVolumesAsync(this GlobalOptions globals, ParseResult result, CancellationToken cancellationToken)
-    {
-        await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.LocalVolumes], cancellationToken);
-        return new(globals.Connect(result));
-    }
+    public static LocalVolumeControl.LocalVolumeControlClient LocalVolumes(
+        this GlobalOptions globals, ParseResult result) => new(globals.Connect(result));
 
     /// <summary>Empty if the option is absent. A removed node can still have claims, and is named by its ID.</summary>
     public static async Task<string> NodeIdAsync(this GlobalOptions globals, ParseResult result, Option<string?> option, CancellationToken cancellationToken)

@@ -8,6 +8,7 @@ using SwarmOrleans.Cli.Objects;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Cli.Commands.Volumes;
 
@@ -61,7 +62,7 @@ internal static class LocalVolumeListing
         GlobalOptions globals, ParseResult result, string name, CancellationToken cancellationToken)
     {
         var request = new ListLocalVolumesRequest { Volume = name, Details = true };
-        var volumes = (await ListIfSupportedAsync(globals, result, request, cancellationToken))
+        var volumes = (await ListLocalAsync(globals, result, request, cancellationToken))
             .FindAll(volume => volume.Name == name);
         if (globals.IsJson(result))
         {
@@ -80,7 +81,7 @@ internal static class LocalVolumeListing
         GlobalOptions globals, ParseResult result, string name, CancellationToken cancellationToken)
     {
         var request = new ListLocalVolumesRequest { Volume = name };
-        var volumes = await ListIfSupportedAsync(globals, result, request, cancellationToken);
+        var volumes = await ListLocalAsync(globals, result, request, cancellationToken);
         var flags = volumes.Where(volume => volume.Name == name).Select(volume => $"--node {volume.NodeName}").ToList();
         return flags.Count > 0
             ? $"volume {name} is a local volume; to delete its data, add {string.Join(" or ", flags)}"
@@ -91,7 +92,7 @@ internal static class LocalVolumeListing
         ExtendBatch(globals, command, "delete local volumes on this node; one that a service claims needs --force", async (result, name, nodeId, cancellationToken) =>
         {
             var request = new LocalVolumeRequest { Volume = name, NodeId = nodeId, Force = result.GetValue<bool>("--force") };
-            await (await globals.LocalVolumesAsync(result, cancellationToken)).RemoveLocalVolumeAsync(request, cancellationToken: cancellationToken);
+            await globals.LocalVolumes(result).RemoveLocalVolumeAsync(request, cancellationToken: cancellationToken);
             globals.Output.WriteLine(name);
         });
 
@@ -99,7 +100,7 @@ internal static class LocalVolumeListing
     private static async Task WriteAllAsync(
         GlobalOptions globals, ParseResult result, AsynchronousCommandLineAction cluster, CancellationToken stop)
     {
-        var local = await ListIfSupportedAsync(globals, result, new ListLocalVolumesRequest(), stop);
+        var local = await ListLocalAsync(globals, result, new ListLocalVolumesRequest(), stop);
         if (local.Count > 0)
         {
             WriteTable(globals, result, local);
@@ -115,18 +116,11 @@ internal static class LocalVolumeListing
         await cluster.InvokeAsync(result, stop);
     }
 
-    private static async Task<List<LocalVolume>> ListIfSupportedAsync(
+    private static async Task<List<LocalVolume>> ListLocalAsync(
         GlobalOptions globals, ParseResult result, ListLocalVolumesRequest request, CancellationToken stop)
     {
-        try
-        {
-            var client = new LocalVolumeControl.LocalVolumeControlClient(globals.Connect(result));
-            return [.. (await client.ListLocalVolumesAsync(request, cancellationToken: stop)).Volumes];
-        }
-        catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition)
-        {
-            return [];
-        }
+        var client = new LocalVolumeControl.LocalVolumeControlClient(globals.Connect(result));
+        return [.. (await client.ListLocalVolumesAsync(request, cancellationToken: stop)).Volumes];
     }
 
     private static void WriteTable(GlobalOptions globals, ParseResult result, List<LocalVolume> volumes)
@@ -169,9 +163,10 @@ internal static class LocalVolumeListing
     }
 
     private static async Task<List<LocalVolume>> ListAsync(GlobalOptions globals, ParseResult result, ListLocalVolumesRequest request, CancellationToken cancellationToken) =>
-        [.. (await (await globals.LocalVolumesAsync(result, cancellationToken)).ListLocalVolumesAsync(request, cancellationToken: cancellationToken)).Volumes];
+        [.. (await globals.LocalVolumes(result)
+            .ListLocalVolumesAsync(request, cancellationToken: cancellationToken)).Volumes];
 
-    private static string SizeOf(LocalVolume volume) => volume.HasSizeBytes ? Text.Size(volume.SizeBytes) : "";
+    private static string SizeOf(LocalVolume volume) => volume.HasSizeBytes ? ByteSize.Format(volume.SizeBytes) : "";
 
     private static string Short(RepeatedField<string> names) => string.Join(", ", names.Take(3)) + (names.Count > 3 ? $" and {names.Count - 3} more" : "");
 }

@@ -5,6 +5,7 @@ using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Cli.Progress;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 using Phase = SwarmOrleans.Contracts.VolumeOperation.Types.Phase;
 
 namespace SwarmOrleans.Cli.Commands.Volumes;
@@ -72,8 +73,8 @@ internal sealed class OperationWait(GlobalOptions globals, ParseResult result)
     {
         { Error.Length: > 0 } => $"rolling back: {operation.Error}{(operation.Note.Length > 0 ? "; " : "")}{operation.Note}",
         { Phase: Phase.Copying, Note.Length: 0, Type: VolumeOperation.Types.Type.Move } =>
-            $"copying {string.Join(", ", operation.Volumes)}: {Text.Size(operation.CopiedBytes)} "
-                + $"of about {Text.Size(Math.Max(operation.TotalBytes, operation.CopiedBytes))}",
+            $"copying {string.Join(", ", operation.Volumes)}: {ByteSize.Format(operation.CopiedBytes)} "
+                + $"of about {ByteSize.Format(Math.Max(operation.TotalBytes, operation.CopiedBytes))}",
         _ => operation.Note,
     };
 }

@@ -17,9 +17,6 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
 {
     private readonly ControlRpc.ControlClient _client = globals.Client(result);
 
-    // Set by a plan that pins the services again: the sources that the next node has too.
-    private (string NodeId, List<string> Sources)? _replaced;
-
     public bool Ships { get; init; }
 
     public bool Relocates { get; init; }
@@ -78,31 +75,6 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
         }, notes);
     }
 
-    /// <summary>
-    /// Once the plan is deployed, ends the services' wait for a removed node's directories that their new node has too.
-    /// Only for older managers, which do not move the claims themselves.
-    /// </summary>
-    public async Task ReleaseRemovedNodeAsync(CancellationToken cancellationToken)
-    {
-        if (_replaced is not var (nodeId, sources))
-        {
-            return;
-        }
-
-        var client = new LocalVolumeControl.LocalVolumeControlClient(globals.Connect(result));
-        var listed = await client.ListLocalVolumesAsync(
-            new ListLocalVolumesRequest(), cancellationToken: cancellationToken);
-        var services = project.Stack.Services.Select(service => service.Annotations.Name).ToList();
-        foreach (var volume in listed.Volumes.Where(v => v.NodeId == nodeId && sources.Contains(v.Name)))
-        {
-            if (RemovedNodeSuccessor.IsClaimedOnlyBy(volume, services))
-            {
-                var request = new LocalVolumeRequest { Volume = volume.Name, NodeId = nodeId };
-                await client.ReleaseLocalVolumeAsync(request, cancellationToken: cancellationToken);
-            }
-        }
-    }
-
     private static bool IsUsable(Node? node) => node is { Status.State: NodeStatus.Types.State.Ready, Spec.Availability: NodeSpec.Types.Availability.Active };
 
     private static string NameOf(Dictionary<string, Node> nodes, string id) => nodes.TryGetValue(id, out var node) ? Lookup.NameOf(node) : id;
@@ -145,7 +117,6 @@ internal sealed class ProjectMounts(GlobalOptions globals, ParseResult result, P
             lines.Add($"node {name} has no data in {source}; the removed node's data is not copied");
         }
 
-        _replaced = (record.NodeId!, [.. mounts.Select(mount => mount.Source).Except(empty)]);
         record.NodeId = successor.NodeId;
         return lines;
     }

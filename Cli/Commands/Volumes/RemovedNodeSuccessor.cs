@@ -41,14 +41,6 @@ internal static class RemovedNodeSuccessor
         MountRecord record, IReadOnlyList<BindMount> mounts, DirectoryReport successor) =>
         [.. WrittenSources(record, mounts).Except(successor.DataPaths)];
 
-    /// <summary>A service that is not pinned with these could start anywhere if its claim were released.</summary>
-    public static bool IsClaimedOnlyBy(LocalVolume volume, IReadOnlyList<string> services)
-    {
-        // A claim is a service's name, with its slot if it has one.
-        return volume.Claims.All(
-            claim => services.Contains(claim) || services.Contains(Path.ChangeExtension(claim, null)));
-    }
-
     private static List<string> WrittenSources(MountRecord record, IReadOnlyList<BindMount> mounts)
     {
         var written = mounts.Where(mount => record[mount.Name] == MountKind.Bound && !mount.Mount.Readonly)

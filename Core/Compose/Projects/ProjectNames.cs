@@ -25,7 +25,6 @@ public static class ProjectNames
     /// <summary>Like <see cref="Fit"/>, for a secret or config, whose name may have dots.</summary>
     public static string FitFile(string name)
     {
-        ArgumentNullException.ThrowIfNull(name);
         var isAccepted = name.Length is > 0 and <= MaxFileLength
             && char.IsAsciiLetterOrDigit(name[0])
             && char.IsAsciiLetterOrDigit(name[^1])

@@ -10,8 +10,8 @@ namespace SwarmOrleans.Compose.Services;
 /// <summary>Reads the keys of a service that <c>compose up</c> honours and <c>stack deploy</c> ignores, and sets Compose's defaults.</summary>
 internal sealed class ProjectServiceReader(string project, StackDirectory files)
 {
-    private const string VolumeAffinityLabel = $"{NodeCapabilities.SettingLabelPrefix}volume-affinity";
-    private const string ShareVolumesLabel = $"{NodeCapabilities.SettingLabelPrefix}share-volumes";
+    private const string VolumeAffinityLabel = $"{SettingLabels.Prefix}volume-affinity";
+    private const string ShareVolumesLabel = $"{SettingLabels.Prefix}share-volumes";
     private const int LargestProfile = 1 << 20;
 
     /// <summary>The image of a service. Without one, it is the name that <c>docker compose build</c> gives it.</summary>

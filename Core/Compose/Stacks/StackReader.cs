@@ -37,7 +37,6 @@ public sealed class StackReader(string stack, IStackFiles files, Func<string, st
     /// <exception cref="StackFileException">One of them cannot be used.</exception>
     public Stack Read(IReadOnlyList<(string File, byte[] Content)> contents)
     {
-        ArgumentNullException.ThrowIfNull(contents);
         return Read(new MapReader(StackMerge.Read(contents), Interpolation, Warnings), new StackDirectory(files, contents[0].File));
     }
 

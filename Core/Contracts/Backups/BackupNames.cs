@@ -28,7 +28,7 @@ public static class BackupNames
     public const string DumpFile = "dump";
 
     /// <summary>The label with the modes of a service's volumes.</summary>
-    public const string ModeLabel = NodeCapabilities.SettingLabelPrefix + "backup";
+    public const string ModeLabel = SettingLabels.Prefix + "backup";
 
     /// <summary>The label with a service's own schedule.</summary>
     public const string ScheduleLabel = ModeLabel + "-schedule";
@@ -104,7 +104,4 @@ public static class BackupNames
         ArgumentNullException.ThrowIfNull(snapshot);
         return snapshot.Replay is { End: > 0 } ? snapshot.Id : snapshot.Id[..Math.Min(8, snapshot.Id.Length)];
     }
-
-    internal static bool NamesPreset(string modes, params IEnumerable<string> presets) => modes.Split(',')
-        .Any(entry => presets.Contains(entry.Split('=')[^1].Trim(), StringComparer.OrdinalIgnoreCase));
 }

@@ -54,7 +54,7 @@ public sealed class ExecSession : IDisposable
             session.Dispose();
             if (e is NodeStreamException { InnerException: RpcException rpc })
             {
-                throw rpc.StatusCode == StatusCode.Unimplemented ? new NodeStreamException($"this manager does not support {NodeCapabilities.Exec.Feature}; upgrade swarmd") : rpc;
+                throw rpc;
             }
 
             throw;

@@ -43,9 +43,6 @@ public sealed class LoginConnector
         }
     }
 
-    /// <summary>Opens the TCP connection to a manager. By default, its addresses are tried one after another.</summary>
-    public Func<EndPoint, CancellationToken, Task<Socket>> Connect { get; init; } = ConnectInTurnAsync;
-
     /// <summary>When the client certificate expires.</summary>
     public DateTimeOffset ExpiresAt => _certificate.NotAfter.ToUniversalTime();
 
@@ -63,21 +60,6 @@ public sealed class LoginConnector
         Uri.TryCreate($"tcp://{address}", UriKind.Absolute, out var uri) && uri is { IdnHost.Length: > 0, PathAndQuery: "/", UserInfo: "", Fragment: "", Port: not 0 }
             ? new DnsEndPoint(uri.IdnHost, uri.Port < 0 ? DefaultPort : uri.Port)
             : throw new FormatException($"manager address \"{address}\" must be HOST or HOST:PORT");
-
-    private static async Task<Socket> ConnectInTurnAsync(EndPoint manager, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(manager, cancellationToken);
-            return socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
 
     // Attempts overlap, so that a silent manager costs only a short delay.
     private async Task<Stream> ConnectAsync(CancellationToken cancellationToken)
@@ -111,7 +93,7 @@ public sealed class LoginConnector
         SslStream? owner = null;
         try
         {
-            var socket = await Connect(manager, cancellationToken);
+            var socket = await ParallelConnect.ConnectAsync(manager, cancellationToken);
             var tls = new SslStream(new NetworkStream(socket, ownsSocket: true));
             owner = tls;
             await tls.AuthenticateAsClientAsync(TlsOptions(), cancellationToken);

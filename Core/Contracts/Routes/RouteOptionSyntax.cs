@@ -4,7 +4,7 @@ namespace SwarmOrleans.Contracts;
 public static class RouteOptionSyntax
 {
     /// <summary>A service label with this prefix sets the response header that follows it.</summary>
-    public const string HeaderLabelPrefix = NodeCapabilities.SettingLabelPrefix + "header.";
+    public const string HeaderLabelPrefix = SettingLabels.Prefix + "header.";
 
     private const int MaxAuthHeaders = 32;
     private const int MaxNameLength = 64;

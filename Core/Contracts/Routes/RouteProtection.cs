@@ -6,7 +6,7 @@ namespace SwarmOrleans.Contracts;
 public static class RouteProtection
 {
     /// <summary>The service label that sets routes.</summary>
-    public const string RouteLabel = NodeCapabilities.SettingLabelPrefix + "route";
+    public const string RouteLabel = SettingLabels.Prefix + "route";
 
     /// <summary>The route among these that a request for the host and path takes; null if there is none.</summary>
     public static ServiceRoute? Match(IEnumerable<ServiceRoute> routes, string host, string path)

@@ -53,13 +53,6 @@ public static class RouteSyntax
     /// <summary>True for a host such as *.example.com.</summary>
     public static bool IsWildcard(string host) => host?.StartsWith("*.", StringComparison.Ordinal) == true;
 
-    /// <summary>True for a route that only nodes with <see cref="NodeCapabilities.RouteOptions"/> know.</summary>
-    public static bool NeedsRouteOptions(ServiceRoute route)
-    {
-        ArgumentNullException.ThrowIfNull(route);
-        return route.Compress || route.Redirect.Length > 0 || IsWildcard(route.Host);
-    }
-
     /// <summary>True for a name that gets its certificate from the local CA.</summary>
     public static bool IsLocal(string host) => host?.Split('.')[^1] is "localhost" or "internal";
 

@@ -8,7 +8,8 @@ public static class DockerSocketMount
 
     /// <summary>Describes the access of a service whose <see cref="ContainerSpec.SwarmSocket"/> is set.</summary>
     public const string Notice =
-        $"the mounted docker.sock serves the swarm's API: on a manager, tasks have full control of the swarm (opt out with the service label {Label}=engine); workers of earlier releases mount the engine's socket";
+        "the mounted docker.sock serves the swarm's API: on a manager, tasks have full control of the swarm "
+        + $"(opt out with the service label {Label}=engine); stock Docker engines mount their own socket";
 
     /// <summary>Whether the mount's source is <c>/var/run/docker.sock</c> or <c>/run/docker.sock</c>.</summary>
     public static bool Matches(Mount mount) => mount is { Type: Mount.Types.Type.Bind }

@@ -30,7 +30,6 @@ public sealed class AccessTokens(ISwarmStore store, IIdSource ids, TimeProvider 
     /// <exception cref="UseCaseException">A field breaks a rule, or the name is taken.</exception>
     public async Task<(AccessToken Token, string Text)> CreateAsync(CreateAccessTokenRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         if (!Names.IsFileName(request.Name))
         {
             throw UseCaseException.Invalid("name: must have 1 to 64 letters, digits, '-', '_' and '.', and begin and end with a letter or digit");
@@ -38,7 +37,7 @@ public sealed class AccessTokens(ISwarmStore store, IIdSource ids, TimeProvider 
 
         if (request.Role == AccessRole.Deployer)
         {
-            GrantCatalog.ValidateStacks(store.Current, request.Stacks);
+            GrantCatalog.ValidateStacks(request.Stacks);
         }
         else if (request.Stacks.Count > 0 || request.Role is not (AccessRole.ReadOnly or AccessRole.Operator))
         {

@@ -21,7 +21,6 @@ public static class CallerPropagation
     /// <summary>Runs a request handler on behalf of a user.</summary>
     public static async Task RunAsAsync(Caller caller, Func<Task> handler)
     {
-        ArgumentNullException.ThrowIfNull(handler);
         Current.Value = caller;
         await handler();
     }

@@ -15,8 +15,6 @@ public static class CredentialMonitor
     /// <summary>Returns when the credential is invalid, or the replica has not been known to be current for too long.</summary>
     public static async Task WaitUntilInvalidAsync(ISwarmStore store, Func<bool> isValid, TimeProvider time, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(isValid);
-        ArgumentNullException.ThrowIfNull(time);
         for (var confirmed = time.GetTimestamp(); isValid() && time.GetElapsedTime(confirmed) < QuorumTimeout;)
         {
             await time.DelayAsync(CheckInterval, cancellationToken);

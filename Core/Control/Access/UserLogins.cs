@@ -48,7 +48,8 @@ public sealed partial class UserLogins(ISwarmStore store, TimeProvider time)
 
         if (stacks is not [])
         {
-            GrantCatalog.ValidateStacks(store.Current, isReadOnly ? throw UseCaseException.Invalid("stacks: a deployer cannot be read-only") : stacks);
+            GrantCatalog.ValidateStacks(
+                isReadOnly ? throw UseCaseException.Invalid("stacks: a deployer cannot be read-only") : stacks);
         }
 
         (Login, IssuedCertificate)? made = null;

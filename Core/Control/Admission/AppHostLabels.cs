@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
+using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Proposals;
 using SwarmOrleans.Control.Routes;
 using SwarmOrleans.Control.Secrets;
@@ -45,23 +46,20 @@ internal static class AppHostLabels
         }
     }
 
-    public static void WarnOfOlderNodes(Proposal proposal, Admitted admitted)
+    /// <summary>Only swarmd's agent carries out a readiness check.</summary>
+    public static void WarnOfEngines(Proposal proposal, Admitted admitted)
     {
-        WarnOfOlderNodes(proposal, admitted, NodeCapabilities.Readiness, "readiness checks are skipped");
-        WarnOfOlderNodes(proposal, admitted, NodeCapabilities.AcceptChecks, "accepts= waits only for an open port");
-    }
-
-    private static void WarnOfOlderNodes(Proposal proposal, Admitted admitted, NodeCapability check, string effect)
-    {
-        if (!proposal.Written.Any(service => check.IsUsedBy(service.Next.Spec)))
+        if (!proposal.Written.Any(service => service.Next.Spec.Annotations.Labels.ContainsKey(ReadinessLabel.Key)))
         {
             return;
         }
 
-        var older = proposal.View.All<Node>().Where(node => node.Description is not null && !check.IsSupportedBy(node));
-        if (OlderProxies.Describe(effect, [.. older]) is { } warning)
+        var engines = proposal.View.All<Node>().Where(node => node.IsEngine()).Select(node => node.DisplayName());
+        if (NameLists.Of([.. engines.Order(StringComparer.Ordinal)]) is { Length: > 0 } names)
         {
-            admitted.Warnings.Add(warning);
+            admitted.Warnings.Add(
+                $"readiness checks are skipped on the stock Docker engines {names}; "
+                + "run swarmd there (swarmctl node convert)");
         }
     }
 }

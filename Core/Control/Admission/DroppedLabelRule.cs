@@ -9,7 +9,7 @@ namespace SwarmOrleans.Control.Admission;
 /// <summary>Says when a service leaves its project or its volume policy, and records the way back (ADM-4).</summary>
 internal static class DroppedLabelRule
 {
-    private const string AffinityLabel = NodeCapabilities.SettingLabelPrefix + "volume-affinity";
+    private const string AffinityLabel = SettingLabels.Prefix + "volume-affinity";
     private const string Require = AffinityLabel + "=require";
 
     public static void Apply(Proposal proposal, Admitted admitted)

@@ -8,7 +8,7 @@ namespace SwarmOrleans.Control.Admission;
 /// <summary>Warns of setting labels that have no effect. Pure.</summary>
 public static class LabelWarnings
 {
-    private const string Prefix = NodeCapabilities.SettingLabelPrefix;
+    private const string Prefix = SettingLabels.Prefix;
 
     // compose up puts this on containers itself.
     private const string SourcesChanged = Prefix + "sources-changed";
@@ -16,8 +16,6 @@ public static class LabelWarnings
     /// <summary>The warnings for one service. A deployer's new service will have <paramref name="owner"/>.</summary>
     public static IEnumerable<string> Of(StoreView view, ServiceSpec spec, string owner = "")
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(spec);
         return Misplaced(spec).Concat(OfBackups(view, spec, owner))
             .Select(text => $"service {spec.Annotations.Name}: {text}");
     }
@@ -53,7 +51,7 @@ public static class LabelWarnings
     private static IEnumerable<string> OfBackups(StoreView view, ServiceSpec spec, string owner)
     {
         const string Label = BackupNames.ModeLabel;
-        if (!NodeCapabilities.OffsiteBackups.IsUsedBy(spec))
+        if (!spec.Annotations.Labels.Keys.Any(BackupNames.Labels.Contains))
         {
             yield break;
         }

@@ -4,6 +4,7 @@ using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Images;
 using SwarmOrleans.Control.Lifecycle;
 using SwarmOrleans.Control.Networks;
+using SwarmOrleans.Control.Nodes;
 using SwarmOrleans.Control.Proposals;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Routes;
@@ -41,6 +42,8 @@ internal static class ServiceAdmission
         VariableRules.RequireValues,
         VariableRules.RequireStoredValues,
         SpecRules.RequireSupport,
+        LevelRules.RequireManagers,
+        LevelRules.RequireDataNodes,
         DependencyRule.Apply,
         MountRule.Apply,
         TwinRules.RequireNoOrphan,
@@ -74,7 +77,7 @@ internal static class ServiceAdmission
         ProtectionWarnings.WarnOfRemovals,
         ProtectionWarnings.WarnOfBypasses,
         StackEnvironments.Warn,
-        AppHostLabels.WarnOfOlderNodes,
+        AppHostLabels.WarnOfEngines,
         VolumeWarnings.Warn,
         ProjectWarnings.Warn,
         AnonymousFailovers.Warn,

@@ -58,7 +58,7 @@ internal static class ServiceSettings
         ServiceSpecValidator.Validate(spec);
         if (spec!.Task?.Container is { } container)
         {
-            container.SwarmSocket = DockerSocketAccess.Decide(spec, stored, () => ManagerCapabilities.AllSupport(view, NodeCapabilities.SwarmSocket));
+            container.SwarmSocket = DockerSocketAccess.Decide(spec, stored);
         }
 
         RouteSettings.Resolve(view, spec, stored);
@@ -74,7 +74,6 @@ internal static class ServiceSettings
         AppHostLabels.Validate(spec);
         RequestDecisions.ValidateLabels(spec);
         ProjectSpecs.Derive(spec, stored, isDeployer: UserCall.Deployer is not null);
-        ManagerCapabilities.Require(view, stored, spec);
         return spec;
     }
 
@@ -83,7 +82,9 @@ internal static class ServiceSettings
     {
         var keys = spec.Annotations.Labels.Keys.Where(key => !RouteOptionSyntax.IsHeaderLabel(key));
         var unknown = keys.FirstOrDefault(key =>
-            key.StartsWith(NodeCapabilities.SettingLabelPrefix, StringComparison.Ordinal) && !Keys.Contains(key) && stored?.Annotations.Labels.ContainsKey(key) != true);
+            key.StartsWith(SettingLabels.Prefix, StringComparison.Ordinal)
+            && !Keys.Contains(key)
+            && stored?.Annotations.Labels.ContainsKey(key) != true);
         if (unknown is not null)
         {
             var known = string.Join(", ", Keys.Append($"{RouteOptionSyntax.HeaderLabelPrefix}NAME"));

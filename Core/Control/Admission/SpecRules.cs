@@ -14,8 +14,6 @@ internal static class SpecRules
         foreach (var (stored, next) in proposal.Written)
         {
             ProposalChecks.Check(
-                proposal, next, () => ManagerCapabilities.Require(proposal.View, stored?.Spec, next.Spec));
-            ProposalChecks.Check(
                 proposal, next, () => proposal.RequireSupported?.Invoke(proposal.View, stored?.Spec, next.Spec));
         }
     }

@@ -20,8 +20,6 @@ public static class SupportedFeatures
     /// <exception cref="UseCaseException">It asks for it.</exception>
     public static void Require(StoreView view, ServiceSpec? old, ServiceSpec next)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(next);
         VolumeSpecValidator.ValidateMounts(next.Task?.Container);
         ProcessTasks.Require(view, old, next);
         MountTargets.Require(view, old, next);

@@ -71,7 +71,6 @@ public static class AccessPolicy
     /// <summary>The cluster without the fields that the caller may not read.</summary>
     public static Cluster VisibleTo(this Cluster cluster, Caller caller)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         if (caller.May(Operation.ReadKeys) || cluster.RootCa is null)
         {
             return cluster;

@@ -47,7 +47,6 @@ public sealed record Caller(string Name, CallerRole Role)
     /// <summary>The holder of a valid console token.</summary>
     public static Caller Of(AccessToken token)
     {
-        ArgumentNullException.ThrowIfNull(token);
         var role = token.Role switch
         {
             AccessRole.ReadOnly => CallerRole.ReadOnly,

@@ -11,7 +11,6 @@ public static class LinearizableReads
     /// <exception cref="UseCaseException">No leader could be reached.</exception>
     public static async Task<StoreView> ViewAsync(this ISwarmStore store, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(store);
         try
         {
             return await store.ReadAsync(cancellationToken);

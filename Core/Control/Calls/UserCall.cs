@@ -46,7 +46,6 @@ public sealed record UserCall(Caller Caller, AuditRecord Record, Func<AuditRecor
     /// <summary>Runs the call's handler.</summary>
     public async Task<T> RunAsync<T>(Func<Task<T>> handler)
     {
-        ArgumentNullException.ThrowIfNull(handler);
         Ambient.Value = this;
         return await handler();
     }

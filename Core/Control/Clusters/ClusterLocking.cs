@@ -12,7 +12,6 @@ public static class ClusterLocking
     /// <summary>The key that managers are locked with; null when they are not.</summary>
     public static UnlockKey? UnlockKeyOf(Cluster cluster)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         return cluster.UnlockKeys.FirstOrDefault(k => k.Subsystem == Subsystem) is { } key ? new UnlockKey(key.Key.Span) : null;
     }
 

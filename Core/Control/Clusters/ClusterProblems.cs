@@ -20,7 +20,6 @@ public static class ClusterProblems
     /// <summary>Assesses the cluster.</summary>
     public static IEnumerable<Symptom> Of(StoreView view, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
         if (view.Cluster is not { Spec: { } spec } cluster)
         {
             yield break;

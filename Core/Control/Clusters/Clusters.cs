@@ -53,45 +53,9 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
 
         ClusterSpecValidator.Validate(spec);
         var next = Find(await store.ViewAsync(cancellationToken), id).Clone();
-        if (spec!.VolumeAffinity != next.Spec.VolumeAffinity)
+        if (spec!.Telemetry is { } telemetry && !telemetry.Equals(next.Spec.Telemetry))
         {
-            ManagerCapabilities.Require(store.Current, NodeCapabilities.LocalVolumes);
-        }
-
-        if (!Equals(spec.VolumeWait, next.Spec.VolumeWait))
-        {
-            ManagerCapabilities.Require(store.Current, NodeCapabilities.VolumeGuard);
-        }
-
-        if (spec.BackupPolicy is { IsEnabled: true } backups && !backups.Equals(next.Spec.BackupPolicy))
-        {
-            ManagerCapabilities.Require(store.Current, NodeCapabilities.AutomaticBackups);
-        }
-
-        if (spec.ImageQuotaBytes != next.Spec.ImageQuotaBytes)
-        {
-            ManagerCapabilities.Require(store.Current, NodeCapabilities.ImageStore);
-        }
-
-        if (!Equals(spec.LogRetention, next.Spec.LogRetention))
-        {
-            ManagerCapabilities.Require(store.Current, NodeCapabilities.History);
-        }
-
-        if (spec.Telemetry is { } telemetry && !telemetry.Equals(next.Spec.Telemetry))
-        {
-            ManagerCapabilities.Require(store.Current, NodeCapabilities.TelemetryExport);
             TelemetryTargets.Require(store.Current, telemetry);
-        }
-
-        if (spec.DisableLogLimit && !next.Spec.DisableLogLimit)
-        {
-            ManagerCapabilities.Require(store.Current, NodeCapabilities.LogLimit);
-        }
-
-        if (spec.EncryptNetworks && !next.Spec.EncryptNetworks)
-        {
-            ManagerCapabilities.Require(store.Current, NodeCapabilities.EncryptNetworks);
         }
 
         var before = next.Spec.CaConfig;

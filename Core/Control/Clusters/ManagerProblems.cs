@@ -78,8 +78,6 @@ public static class ManagerProblems
     public static IEnumerable<Symptom> Of(
         StoreView view, string managerId, IReadOnlyList<ManagerProbe> probes, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(probes);
         foreach (var probe in probes)
         {
             if (view.Find<Manager>(probe.ManagerId) is not { } manager)

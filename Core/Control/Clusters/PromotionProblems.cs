@@ -17,7 +17,6 @@ public static class PromotionProblems
     /// <summary>Their symptoms, with the causes that the leader's probe has.</summary>
     public static IEnumerable<Symptom> Of(StoreView view, IReadOnlyList<ManagerProbe> probes)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var leader = probes.FirstOrDefault(probe => probe.JoinFailures.Count > 0);
         foreach (var node in view.All<Node>().Where(node => node.Spec?.DesiredRole == NodeRole.Manager))
         {

@@ -18,8 +18,6 @@ public static class QuorumProblems
     /// <param name="localTasks">How many tasks its own agent runs; null if that is unknown.</param>
     public static Symptom Of(StoreView view, string managerId, IReadOnlyList<ManagerProbe> probes, int? localTasks)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(probes);
         var self = view.NodeName(managerId);
         var running = localTasks switch
         {
@@ -36,7 +34,6 @@ public static class QuorumProblems
     /// <summary>The same for a manager that waits for its address, which is no reason to give the others up.</summary>
     public static Symptom WithoutAddress(Symptom symptom, string name, string address)
     {
-        ArgumentNullException.ThrowIfNull(symptom);
         return symptom with
         {
             Cause = $"no interface of {name} has its address {address}; {symptom.Cause}",

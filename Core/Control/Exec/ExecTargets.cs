@@ -15,8 +15,6 @@ public static class ExecTargets
     /// <exception cref="UseCaseException">There is none.</exception>
     public static SwarmTask TaskOf(StoreView view, string target)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(target);
         if (FindService(view, target) is var (service, slot))
         {
             var best = StartedTasks(view, service, slot).FirstOrDefault()
@@ -34,8 +32,6 @@ public static class ExecTargets
     /// <summary>The service, and the text after the dot if there is one.</summary>
     public static (Service Service, string? Slot)? FindService(StoreView view, string target)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(target);
         if ((view.Find<Service>(target) ?? view.FindByName<Service>(target)) is { } service)
         {
             return (service, null);
@@ -47,11 +43,10 @@ public static class ExecTargets
     /// <exception cref="UseCaseException">The node cannot serve a session.</exception>
     public static void RequireSupport(StoreView view, string nodeId)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var node = view.Find<Node>(nodeId);
         var problem = TaskFacts.IsDown(node) ? "is down"
-            : !NodeCapabilities.Exec.IsSupportedBy(node) ? $"does not support {NodeCapabilities.Exec.Feature}: it is a stock Docker engine or an older swarmd"
-            : !NodeCapabilities.ExecEnabled.IsSupportedBy(node) ? $"refuses {NodeCapabilities.Exec.Feature}: its swarmd runs with --disable-exec"
+            : !node.RunsSwarmd() ? "does not support exec, run, cp and port-forward: it is a stock Docker engine"
+            : !node.AllowsExec() ? "refuses exec, run, cp and port-forward: its swarmd runs with --disable-exec"
             : null;
         if (problem is not null)
         {

@@ -13,8 +13,6 @@ public static class OneOffPlanner
     /// <exception cref="UseCaseException">The service or the slot does not allow one.</exception>
     public static SwarmTask Plan(StoreView view, Service service, string? slot, ExecSpec run, string id)
     {
-        ArgumentNullException.ThrowIfNull(service);
-        ArgumentNullException.ThrowIfNull(run);
         var (spec, name) = (service.Spec, service.Spec.Annotations.Name);
         if (service.PendingDelete || spec.Task?.Container is null)
         {
@@ -61,8 +59,6 @@ public static class OneOffPlanner
     /// <summary>One warning for each volume that a placed task can write while another task uses it.</summary>
     public static IEnumerable<string> SharingWarnings(StoreView view, SwarmTask task)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(task);
         var node = view.Find<Node>(task.NodeId)?.Description;
         var others = view.Tasks.OfNode(task.NodeId).Concat(view.Tasks.OfService(task.Spec.OneOff.ServiceId)).Where(t => t.Id != task.Id && t.NodeId.Length > 0 && !t.HasEnded()).ToList();
         return from mount in task.Spec.Container.Mounts

@@ -15,16 +15,10 @@ public sealed class OneOffTasks(ISwarmStore store, TimeProvider time)
     private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Stores a planned task.</summary>
-    /// <exception cref="UseCaseException">A manager or the task's node lacks support, or the commit failed.</exception>
+    /// <exception cref="UseCaseException">The task's node lacks support, or the commit failed.</exception>
     public async Task CreateAsync(SwarmTask task)
     {
-        ArgumentNullException.ThrowIfNull(task);
         var view = store.Current;
-        if (NodeCapabilities.Exec.UnsupportedError(view.All<Manager>().Select(m => view.Find<Node>(m.Id)).OfType<Node>()) is { } error)
-        {
-            throw UseCaseException.Precondition(error);
-        }
-
         if (task.NodeId.Length > 0)
         {
             ExecTargets.RequireSupport(view, task.NodeId);
@@ -52,7 +46,6 @@ public sealed class OneOffTasks(ISwarmStore store, TimeProvider time)
     /// <returns>The volumes that the node has not reported in time.</returns>
     public async Task<IReadOnlyList<string>> WaitForVolumesAsync(SwarmTask task, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(task);
         var began = time.GetTimestamp();
         var node = store.Current.Find<Node>(task.NodeId);
         var unknown = LocalMounts.SourcesOf(task, node).Where(LocalMounts.IsVolumeName).ToList();
@@ -72,7 +65,6 @@ public sealed class OneOffTasks(ISwarmStore store, TimeProvider time)
     /// <exception cref="UseCaseException">It cannot be placed or prepared.</exception>
     public async Task<SwarmTask> WaitUntilReadyAsync(string id, Func<string, Task> warn, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(warn);
         var (began, reported) = (time.GetTimestamp(), "");
         while (store.Current is var view && view.Find<SwarmTask>(id) is { DesiredState: TaskState.Ready } task)
         {

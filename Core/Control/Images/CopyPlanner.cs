@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
+using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
 using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
 
@@ -44,14 +45,11 @@ public sealed class CopyPlanner(StoreView view, string stack, RegistryConnector 
             }
         }
 
-        var older = view.All<Node>()
-            .Where(node => node.Description is not null && !NodeCapabilities.RegistryCopies.IsSupportedBy(node))
-            .Select(node => node.Description.Hostname)
-            .Order(StringComparer.Ordinal)
-            .ToList();
-        if (copies.Count > 0 && older.Count > 0)
+        var engines = view.All<Node>().Where(node => node.IsEngine()).Select(node => node.DisplayName());
+        var names = string.Join(", ", engines.Order(StringComparer.Ordinal));
+        if (copies.Count > 0 && names.Length > 0)
         {
-            _warnings.Add($"tasks on {string.Join(", ", older)} still need the registry; upgrade swarmd there");
+            _warnings.Add($"tasks on {names} still need the registry; run swarmd there (swarmctl node convert)");
         }
 
         return copies;

@@ -27,7 +27,6 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
     /// <summary>Refuses an invalid push, and any while a manager could not read its row.</summary>
     public static void Validate(StoreView view, PushImageRequest request)
     {
-        ArgumentNullException.ThrowIfNull(request);
         if (SwarmImage.Of($"{SwarmImage.Prefix}{request.Name}:{request.Tag}") != new SwarmImage(request.Name, request.Tag, null))
         {
             throw UseCaseException.Invalid($"name: \"{request.Name}:{request.Tag}\" is not a valid repository and tag");
@@ -44,7 +43,6 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
         }
 
         request.Layers.Prepend(request.Config).ToList().ForEach(Validate);
-        ManagerCapabilities.Require(view, NodeCapabilities.ImageStore);
     }
 
     /// <summary>Refuses a blob whose digest is no file name, or whose size is out of range.</summary>
@@ -59,7 +57,6 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
     /// <summary>Records a valid image and moves the tag to it.</summary>
     public async Task<SwarmImage> RecordAsync(PushImageRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         var (reference, current) = (request.Reference, await store.ViewAsync(cancellationToken));
         if (!IsRecorded(current, request))
         {
@@ -186,9 +183,7 @@ public sealed class ImageCatalog(ISwarmStore store, TimeProvider time)
             Platform = request.Platform,
         };
         image.PushedAt = Timestamp.FromDateTimeOffset(time.GetUtcNow());
-        var expires = request.Expires && (stored is null
-            ? ManagerCapabilities.AllSupport(view, NodeCapabilities.ImageExpiry)
-            : stored.Expiry is not null);
+        var expires = request.Expires && (stored is null || stored.Expiry is not null);
         image.Expiry = expires ? new ImageExpiry { UnusedSince = image.PushedAt } : null;
         image.Tags.AddRange(image.Tags.Contains(request.Tag) ? [] : [request.Tag]);
         if (image.Tags.Count > MaxTags)

@@ -2,6 +2,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Problems;
 using SwarmOrleans.Store;
+using SwarmOrleans.Utilities.Texts;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
 
 namespace SwarmOrleans.Control.Images;
@@ -20,8 +21,6 @@ public static class ImageProblems
     /// <summary>Assesses all images of a view that is older than the holders' answers.</summary>
     public static IEnumerable<Symptom> Of(StoreView view, IReadOnlyList<BlobHolder> holders)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(holders);
         foreach (var image in view.All<StoredImage>())
         {
             var lacking = holders.Where(holder => !image.Blobs.All(holder.Has)).Select(holder => holder.Name).ToList();
@@ -46,7 +45,7 @@ public static class ImageProblems
         var kept = used - retention.ToFree(long.MaxValue, isLeased: _ => false).Bytes;
         if (kept >= quota * NearlyFull)
         {
-            var cause = $"its kept images use {ImageQuota.Size(kept)} of the image quota of {ImageQuota.Size(quota)}, "
+            var cause = $"its kept images use {ByteSize.Format(kept)} of the image quota of {ByteSize.Format(quota)}, "
                 + "beyond which pushes are refused";
             var unused = retention.KeptUnused().Count();
             yield return new Symptom(

@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Store;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Control.Images;
 
@@ -42,8 +43,9 @@ public static class ImageQuota
 
     /// <summary>Why a push is refused.</summary>
     public static string Refusal(Cluster? cluster, ImageRetention retention, long kept, long added) =>
-        $"the image quota is exceeded: the push needs {Size(added)}, and kept images and unfinished pushes use "
-        + $"{Size(kept)} of {Size(Of(cluster))}; {Remedy(retention)}";
+        $"the image quota is exceeded: the push needs {ByteSize.Format(added)}, "
+        + "and kept images and unfinished pushes use "
+        + $"{ByteSize.Format(kept)} of {ByteSize.Format(Of(cluster))}; {Remedy(retention)}";
 
     /// <summary>Offers to prune only if that removes something that does not go by itself.</summary>
     private static string Remedy(ImageRetention retention)
@@ -53,6 +55,4 @@ public static class ImageQuota
             ? $"remove the unused images with \"swarmctl image prune --all\", or {Raise}"
             : Raise;
     }
-
-    internal static string Size(long bytes) => bytes < 1 << 20 ? FormattableString.Invariant($"{bytes} bytes") : FormattableString.Invariant($"{bytes / 1048576.0:0.#} MiB");
 }

@@ -25,7 +25,6 @@ public sealed class ImageUses(StoreView view)
     /// <summary>The names of the services that use a stored image.</summary>
     public IReadOnlyList<string> ServicesOf(StoredImage image)
     {
-        ArgumentNullException.ThrowIfNull(image);
         var users = image.Origins.SelectMany(origin => _services[KeyOf(origin.Reference)])
             .Where(user => user.Stack == SwarmImage.StackOf(image.Name))
             .Concat(_services[KeyOf(SwarmImage.Prefix + image.Id)]);
@@ -44,7 +43,6 @@ public sealed class ImageUses(StoreView view)
     /// <summary>Whether a task that has not ended on the node runs or prefetches the stored image.</summary>
     public static bool IsAssigned(StoreView view, string nodeId, string imageId)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return LiveTasksOf(view, nodeId)
             .Any(task => Means(task, task.Spec?.Container?.Image) || Means(task, task.Prefetch?.Image))
             || LiveTasksOf(view, nodeId).Any(task => Means(task, UpgradeFacts.NextImageOf(view, task)));

@@ -17,10 +17,8 @@ internal sealed class DeploymentStarts(StoreView view, DeployStackRequest reques
 
     /// <param name="transaction">It writes the changed services. They are modified, so it is not committed yet.</param>
     /// <returns>The names of the services that are started.</returns>
-    /// <exception cref="UseCaseException">A manager would ignore a pending start.</exception>
     public List<string> Add(StoreTransaction transaction)
     {
-        ManagerCapabilities.Require(view, NodeCapabilities.OrderedStarts);
         var written = transaction.Objects.Select(write => write.Item).OfType<Service>().ToDictionary(NameOf);
         var services = request.Services
             .Select(spec => spec.Annotations.Name)

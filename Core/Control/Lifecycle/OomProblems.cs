@@ -22,7 +22,6 @@ public static class OomProblems
     /// <summary>Null if the service has no such problem. Kills under another limit do not count.</summary>
     public static Symptom? Of(Service service, IEnumerable<OomKill> kills, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(service);
         var limit = LimitOf(service.Spec.Task);
         var times = kills.Where(kill => kill.MemoryLimit == limit).Select(kill => kill.Time).ToList();
         var isOff = service.PendingDelete || service.IsStopped() || service.Spec.Replicated is { Replicas: 0 };

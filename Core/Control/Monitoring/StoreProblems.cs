@@ -36,7 +36,6 @@ public sealed class StoreProblems(ProblemList list)
     /// <summary>Marks everything, as after missed changes.</summary>
     public void NoticeAll(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         _dirty.UnionWith(_troubled);
         _dirty.UnionWith(_replicas.Keys.Select(id => new Subject(Type.Service, id)));
         _dirty.UnionWith(view.All<Node>().Select(node => new Subject(Type.Node, node.Id)));
@@ -48,7 +47,6 @@ public sealed class StoreProblems(ProblemList list)
     /// <summary>Marks what the changes concern.</summary>
     public void Notice(ChangeBatch batch, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(batch);
         foreach (var change in batch.Changes)
         {
             switch (change.Kind)

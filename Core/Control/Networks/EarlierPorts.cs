@@ -19,8 +19,6 @@ public static class EarlierPorts
     /// <summary>For each earlier spec that differs, the ports that are still published, with its targets.</summary>
     public static IReadOnlyList<FormerPorts> Of(StoreView view, Service service)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(service);
         if (service.Endpoint is not { Ports.Count: > 0 } current)
         {
             return [];

@@ -15,7 +15,6 @@ public static class NetworkProblems
     /// <summary>Assesses all networks.</summary>
     public static IEnumerable<Symptom> Of(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var ofServicesAndNodes = view.All<Service>().Concat<IStoreObject>(view.All<Node>())
             .SelectMany(HeldAddresses.Of)
             .ToLookup(address => address.NetworkId);

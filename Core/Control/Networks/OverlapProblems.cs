@@ -14,7 +14,6 @@ public static class OverlapProblems
     /// <summary>One symptom for each such network.</summary>
     public static IEnumerable<Symptom> Of(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var hosts = view.All<Node>()
             .SelectMany(HostSubnet.Of, (node, host) => (Name: node.DisplayName(), host.Subnet))
             .OrderBy(host => host.Name, StringComparer.Ordinal)

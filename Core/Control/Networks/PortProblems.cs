@@ -13,7 +13,6 @@ public static class PortProblems
     /// <summary>One symptom for each such service. It is about the conflict that matters most.</summary>
     public static IEnumerable<Symptom> Of(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var listeners = new NodeListeners(view);
         var publishing = view.All<Service>().Where(s => s is { PendingDelete: false, Endpoint.Ports.Count: > 0 });
         foreach (var service in publishing)

@@ -25,7 +25,6 @@ public static class PublishedPorts
     /// <exception cref="UseCaseException">A port is in use, or none is free.</exception>
     public static void Take(StoreTransaction transaction, StoreView view, Service service, PortCursor cursor)
     {
-        ArgumentNullException.ThrowIfNull(service);
         var active = service.Endpoint;
         Allocate(transaction, view, service, cursor);
         if (service is { DependencyWait: not null, PreviousSpec: not null })
@@ -66,16 +65,12 @@ public static class PublishedPorts
     /// <summary>Where to search after a conflict.</summary>
     public static PortCursor OtherCursor(StoreView view, Service service)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(service);
         return PortCursor.SpreadBy(service.Id, PortRange.DynamicOf(view.Cluster));
     }
 
     /// <summary>Adds preconditions that no other service holds the endpoint's ports.</summary>
     public static void Require(StoreTransaction transaction, Service service)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
-        ArgumentNullException.ThrowIfNull(service);
         foreach (var port in (service.Endpoint?.Ports ?? []).Where(p => p.PublishedPort != 0))
         {
             transaction.RequireKeyFree(ObjectKind.Service, StoreKeys.PublishedPort(PublishMode.Ingress, port.Protocol, port.PublishedPort), service.Id);

@@ -16,7 +16,6 @@ public static class NodeProblems
     /// <summary>Assesses a node; null stands for one that was removed.</summary>
     public static Assessment Of(StoreView view, Node? node, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var assessment = new Assessment();
         if (node?.Status is null)
         {

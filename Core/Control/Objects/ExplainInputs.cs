@@ -10,7 +10,6 @@ public static class ExplainInputs
     /// <summary>The view as explanations look at it.</summary>
     public static ExplainInput Of(StoreView view, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return new ExplainInput
         {
             AllNodes = view.All<Node>,

@@ -13,11 +13,6 @@ public static class RestoreFacts
 {
     private const int ShortIdLength = 8;
 
-    /// <summary>Whether a restore on this node sets aside what it replaces. Earlier releases do not.</summary>
-    public static bool IsReversibleOn(StoreView view, string nodeId) =>
-        ManagerCapabilities.AllSupport(view, NodeCapabilities.Restores)
-        && NodeCapabilities.Restores.IsSupportedBy(view.Find<Node>(nodeId));
-
     /// <summary>The rows that are restored together with this one. The first has the plan.</summary>
     public static List<VolumeRestore> GroupOf(StoreView view, VolumeRestore row) =>
     [
@@ -45,7 +40,7 @@ public static class RestoreFacts
     public static IEnumerable<VolumeRestore> SetAsideIn(StoreView view) =>
         view.All<VolumeRestore>().Where(row => HasSetAside(view, row)).OrderBy(row => row.Progress.Sequence);
 
-    /// <summary>The row as the volume operation that earlier clients wait for.</summary>
+    /// <summary>The row as the volume operation that clients of volume restore wait for.</summary>
     public static VolumeOperation AsOperation(this VolumeRestore row) => new()
     {
         Id = row.Id,

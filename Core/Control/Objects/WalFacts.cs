@@ -20,15 +20,6 @@ public static class WalFacts
     public static bool HasDiscarded(this WalStream row, string chainId) =>
         row.History?.DiscardedChainIds.Contains(chainId) == true;
 
-    /// <summary>Whether a node and all managers know chains that continue others.</summary>
-    public static bool KnowsForks(StoreView view, string nodeId) =>
-        NodeCapabilities.WalForks.IsSupportedBy(view.Find<Node>(nodeId))
-        && ManagerCapabilities.AllSupport(view, NodeCapabilities.WalForks);
-
-    /// <summary>Whether a range has no base backup of its own, which an older manager would take for a loss.</summary>
-    internal static bool HasInheritedRanges(StoreView view) =>
-        view.All<WalStream>().Any(row => row.Ranges.Any(range => range.IsInherited));
-
     /// <summary>The images that a replay may need, as specs of their services.</summary>
     internal static IEnumerable<ServiceSpec> KeptSpecs(StoreView view) =>
         from row in view.All<WalStream>()

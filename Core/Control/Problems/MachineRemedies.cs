@@ -9,7 +9,9 @@ internal static class MachineRemedies
 {
     public static Remedy Start(StoreView view, Node node)
     {
-        var start = $"start or reconnect {node.DisplayName()} and its {(node.IsEngine() ? "engine" : "swarmd")}";
+        var start = ProtocolLevels.IsTooOld(node.Description)
+            ? $"{node.DisplayName()} last ran {OldVersions.Daemon}: {OldVersions.NodeRemedy}"
+            : $"start or reconnect {node.DisplayName()} and its {(node.IsEngine() ? "engine" : "swarmd")}";
         var locks = node.Role == NodeRole.Manager && view.Cluster?.Spec?.EncryptionConfig?.AutoLockManagers == true;
         return Remedy.Manual(locks ? $"{start}, and {Unlock("it").Text}" : start);
     }

@@ -57,7 +57,6 @@ internal static class ProblemKinds
     public const string RouteCertificate = "route-certificate";
     public const string RouteAuthentication = "route-authentication";
     public const string IgnoredAccessRule = "ignored-access-rule";
-    public const string ProxyOutdated = "proxy-outdated";
     public const string DefaultSni = "default-sni";
     public const string ConsoleCertificate = "console-certificate";
     public const string ConsoleDown = "console-down";

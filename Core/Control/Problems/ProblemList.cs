@@ -38,7 +38,6 @@ public sealed class ProblemList(TimeProvider time)
     /// <summary>The first of these, in order. A cause is not cut off in favour of its consequences.</summary>
     public static IReadOnlyList<Problem> First(int count, IReadOnlyList<Problem> ordered)
     {
-        ArgumentNullException.ThrowIfNull(ordered);
         if (ordered.Count <= count)
         {
             return ordered;
@@ -51,7 +50,6 @@ public sealed class ProblemList(TimeProvider time)
     /// <summary>Replaces the symptoms of a source. Those that it had before keep their start time.</summary>
     public void Set(string source, IEnumerable<Symptom> symptoms)
     {
-        ArgumentNullException.ThrowIfNull(symptoms);
         var current = symptoms.ToList();
         lock (_lock)
         {

@@ -26,8 +26,6 @@ public static class ProblemQueries
     /// <summary>The problems of what the request names, and those of the swarm that affect it.</summary>
     public static IEnumerable<Problem> Select(StoreView view, ListProblemsRequest request, IEnumerable<Problem> all)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(request);
         var routed = view.Services.HoldingKey(StoreKeys.UseOfRoutes);
         var hasRoutes = routed.Any(service => Matches(request, ProblemObjects.Of(service)));
         return all.Where(p => Matches(request, p.Object) || AffectsAll(p) || (hasRoutes && AffectsRoutes(p)));

@@ -10,7 +10,7 @@ internal static class DeploymentBeginnings
 {
     private const int MaxNameLength = 255;
 
-    /// <returns>0 if the managers cannot store it.</returns>
+    /// <returns>0 for a name that is too long, which the deployment itself refuses.</returns>
     public static async Task<ulong> BeginAsync(ISwarmStore store, string stack, CancellationToken cancellationToken)
     {
         if (stack.Length == 0)
@@ -19,7 +19,7 @@ internal static class DeploymentBeginnings
         }
 
         var first = await store.ViewAsync(cancellationToken);
-        if (stack.Length > MaxNameLength || !ManagerCapabilities.AllSupport(first, NodeCapabilities.Admission))
+        if (stack.Length > MaxNameLength)
         {
             return 0;
         }

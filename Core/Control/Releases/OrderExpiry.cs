@@ -17,7 +17,6 @@ public static class OrderExpiry
     /// <summary>Removes some of those that nothing has touched for long, or that exceed the limit.</summary>
     public static StoreTransaction Of(StoreView view, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var idle = view.All<StackOrder>().Where(row => row.Meta.UpdatedAt.ToDateTimeOffset() < now - Retention);
         var excess = view.All<StackOrder>()
             .ExceptBy(view.All<Release>().Select(release => release.Stack), row => row.Id)

@@ -11,11 +11,6 @@ internal static class PausedUpdates
 {
     public static void Resume(StoreTransaction transaction, StoreView view, DeployStackRequest request)
     {
-        if (!ManagerCapabilities.AllSupport(view, NodeCapabilities.SafeRollbacks))
-        {
-            return;
-        }
-
         var written = transaction.Objects.Select(write => write.Item).OfType<Service>().Select(s => s.Id).ToHashSet();
         var stored = request.Services.Select(spec => view.FindByName<Service>(spec.Annotations.Name)).OfType<Service>();
         foreach (var service in stored.Where(service => !written.Contains(service.Id) && CanResume(view, service)))

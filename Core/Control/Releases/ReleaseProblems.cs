@@ -20,7 +20,6 @@ public static class ReleaseProblems
     /// <summary>Assesses a stack.</summary>
     public static Assessment Of(StoreView view, string stack, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var assessment = new Assessment();
         if (FailedRelease(view, stack) is not { } release)
         {
@@ -66,7 +65,6 @@ public static class ReleaseProblems
     /// <summary>The stack's last release with a verdict, if that has failed and one of its services is left.</summary>
     public static Release? FailedRelease(StoreView view, string stack)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var last = ReleaseHistory.LastDecided(view.ReleasesOf(stack));
         if (last is null || last.Outcome == Outcome.Succeeded || last.IsReverted)
         {
@@ -80,8 +78,6 @@ public static class ReleaseProblems
     /// <summary>The release that deploys the service and has no verdict yet; null for none.</summary>
     public static Release? RunningReleaseOf(StoreView view, Service service)
     {
-        ArgumentNullException.ThrowIfNull(view);
-
         // A rollback passes over a release that only deploys the dependencies of a one-off task.
         return view.RunningReleases()
             .FirstOrDefault(release => !release.IsForRun && release.Services.Any(s => s.ServiceId == service.Id));
@@ -98,9 +94,6 @@ public static class ReleaseProblems
     /// <summary>A failing route's problem, with a rollback if a release that has no verdict may be the cause.</summary>
     public static Symptom WithRollback(Symptom symptom, StoreView view, Service service, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(symptom);
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(service);
         return symptom with { Candidates = [.. symptom.Candidates, UndoUntested(view, service, now)] };
     }
 

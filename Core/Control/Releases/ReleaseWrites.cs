@@ -176,7 +176,7 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
             ServiceId = service.Id,
             Change = change,
             CommandSequence = service.Command?.Sequence ?? 0,
-            ExcusesExits = hasDefaultAction && ManagerCapabilities.AllSupport(view, NodeCapabilities.SafeRollbacks),
+            ExcusesExits = hasDefaultAction,
         };
         if (plan.RollbackTo > 0 && service.IsStopped() && change != Change.Removed)
         {

@@ -56,8 +56,7 @@ public static class RequestDecisions
         return verdict.Equals(service.RequestVerdict) ? null : new Service(service) { RequestVerdict = verdict };
     }
 
-    internal static bool AreMade(StoreView view) => view.IngressConfig is { Spec.Enabled: true }
-        && ManagerCapabilities.AllSupport(view, NodeCapabilities.RequestVerdicts);
+    internal static bool AreMade(StoreView view) => view.IngressConfig is { Spec.Enabled: true };
 
     /// <exception cref="UseCaseException">A label is invalid.</exception>
     internal static void ValidateLabels(ServiceSpec spec)

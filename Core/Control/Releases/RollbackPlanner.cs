@@ -23,10 +23,8 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
     private const string RunningNote = "it is still running, and a rollback neither interrupts it nor runs it again";
     private const string LeavingNote = "it is still running, and is removed once it has ended";
     private const string RemovalNote = "only its saved logs stay, which logs --since shows";
-    private const string OlderManagerNote = "a rollback leaves it as it is until every manager is upgraded";
 
     private readonly HashSet<string> _oneShots = ReleaseRoles.OneShotsOf(view, target);
-    private readonly bool _canSkip = ManagerCapabilities.AllSupport(view, NodeCapabilities.SafeRollbacks);
     private readonly List<StackChange> _changes = [];
     private readonly List<PlannedService> _services = [];
     private readonly List<Service> _removed = [];
@@ -82,11 +80,6 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
     // A spec that is not going to run must not refuse the whole rollback. Null if it can be restored.
     private string? ObstacleOf(ServiceSpec oneShot)
     {
-        if (!_canSkip)
-        {
-            return OlderManagerNote;
-        }
-
         try
         {
             ServiceChange.Check(view.FindByName<Service>(NameOf(oneShot))?.Spec ?? oneShot, oneShot);
@@ -129,8 +122,8 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
             }
 
             var change = Record(Action.Keep, service.Id, service.Spec, service.Spec);
-            change.Note = _canSkip ? LeavingNote : OlderManagerNote;
-            if (_canSkip && service.SkippedRun is not { RemovesService: true })
+            change.Note = LeavingNote;
+            if (service.SkippedRun is not { RemovesService: true })
             {
                 var leaving = ServiceChange.Skip(service.Id, service, service.Spec, target.Number);
                 leaving.SkippedRun.RemovesService = true;

@@ -25,7 +25,6 @@ public static class SpecComparison
     /// <param name="next">The spec that replaces it.</param>
     public static SpecChanges Of(ServiceSpec? old, ServiceSpec next)
     {
-        ArgumentNullException.ThrowIfNull(next);
         var after = next.Task?.Container ?? new ContainerSpec();
         if (old is null)
         {

@@ -55,7 +55,6 @@ internal static class VerdictWrites
                 && next.Spec.ForwardedRoutes().Any(r => view.Services.HoldingKey(StoreKeys.Route(r.Name)).Count > 0),
             HasChanges = release.Services.Any(entry => entry.Change != ReleasedService.Types.Change.None),
             IsRollback = release.RollbackTo > 0,
-            IsSupported = ManagerCapabilities.AllSupport(view, NodeCapabilities.Standby),
         };
 
     // The verdict on an update that an earlier release has left unfinished waits for that update.

@@ -41,18 +41,6 @@ internal static class AcmeSettings
         }
     }
 
-    /// <summary>Whether an older leader would ignore a binding, or replace a certificate that is kept.</summary>
-    public static bool NeedAcmeOptions(StoreView view, IngressConfig? config)
-    {
-        if (config?.Spec.Acme is not { } acme)
-        {
-            return false;
-        }
-
-        return acme.EabKeyId.Length > 0
-            || (!config.Reissue && view.All<HostCertificate>().Any(row => KeptCertificates.IsFormer(row, config)));
-    }
-
     private static ByteString HmacKeyOf(IngressConfig config, UpdateIngressRequest request)
     {
         if (request.Spec.Acme is not { EabKeyId.Length: > 0 } acme)

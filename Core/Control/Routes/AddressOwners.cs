@@ -19,7 +19,6 @@ public static class AddressOwners
     /// <summary>The IDs of the nodes that are down or removed, by those addresses that no live node has.</summary>
     public static Dictionary<IPAddress, string> Dead(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var owners = new Dictionary<IPAddress, string>();
         foreach (var former in view.Cluster?.FormerNodes ?? [])
         {
@@ -56,7 +55,6 @@ public static class AddressOwners
     /// <summary>The addresses that lead to a node. One that is down or removed loses those of live nodes.</summary>
     public static HashSet<IPAddress> Of(StoreView view, string nodeId)
     {
-        ArgumentNullException.ThrowIfNull(view);
         if (view.Find<Node>(nodeId) is { } node && !TaskFacts.IsDown(node))
         {
             return [.. AddressesOf(view, node)];

@@ -15,7 +15,6 @@ public static class ConsoleSettings
     /// <summary>Null until the console has a certificate whose key no proxy has had.</summary>
     public static HostCertificate? CertificateOf(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var row = SpecOf(view) is { } console ? view.Find<HostCertificate>(console.Host) : null;
         return row is { IsForConsole: true, Chain.Length: > 0 } ? row : null;
     }

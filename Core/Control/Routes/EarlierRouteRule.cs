@@ -11,11 +11,6 @@ internal static class EarlierRouteRule
     public static void Apply(Proposal proposal, Admitted admitted)
     {
         var view = proposal.View;
-        if (!ManagerCapabilities.AllSupport(view, NodeCapabilities.EarlierRoutes))
-        {
-            return;
-        }
-
         foreach (var (stored, next) in proposal.Updated)
         {
             EarlierRouteStep.Record(stored, next, view.Tasks.OfService(next.Id), view.Find<Node>);

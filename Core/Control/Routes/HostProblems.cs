@@ -23,8 +23,6 @@ public static class HostProblems
     /// <summary>The problem of a host with a silent address, or with none at all.</summary>
     public static Symptom Of(StoreView view, Service service, ServiceRoute route, HostRecords records)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(records);
         var subject = ProblemObjects.Of(service, route);
         var dead = records.Silent.Where(address => address.NodeId.Length > 0).ToList();
         if (dead.Count == 0)
@@ -61,8 +59,6 @@ public static class HostProblems
     /// <summary>The problem of the console's host name, whose silent addresses are all those of nodes.</summary>
     public static Symptom OfConsole(StoreView view, string host, HostRecords records)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(records);
         var dead = records.Silent[0];
         var cause = $"the console's name {host} {Destination(view, dead)}";
         var repoint = Remedy.Manual($"point the {Describe(records.Silent)} of {host} at a manager that is up");

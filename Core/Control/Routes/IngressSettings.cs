@@ -28,7 +28,6 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
     /// <summary>The same, with the key of an external account binding or a request to reissue.</summary>
     public async Task<IngressInfo> UpdateAsync(UpdateIngressRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         IngressSpecValidator.Validate(request);
         var spec = request.Spec;
         IngressConfig? next = null;
@@ -37,7 +36,6 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
 
         StoreTransaction Decide(StoreView view)
         {
-            ManagerCapabilities.Require(view, NodeCapabilities.Routes);
             next = view.IngressConfig?.Clone() ?? Create();
             if (next.SpecVersion++ != request.SpecVersion)
             {
@@ -51,17 +49,6 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
 
             AcmeSettings.Apply(next, request, time.GetUtcNow());
             next.Spec = spec;
-            var changesAcme = next.AcmeVersion != view.IngressConfig?.AcmeVersion;
-            if (request.Reissue || (changesAcme && AcmeSettings.NeedAcmeOptions(view, next)))
-            {
-                ManagerCapabilities.Require(view, NodeCapabilities.AcmeOptions);
-            }
-
-            if (spec.DisableAccessLog)
-            {
-                ManagerCapabilities.Require(view, NodeCapabilities.AccessLog);
-            }
-
             next.SecretCertificates.Clear();
             next.SecretCertificates.AddRange(spec.CertificateSecrets.Select(name => CertificateIn(view, name)).DistinctBy(c => c.SecretId));
             ReplacedCertificates.Carry(view, next, request.WithdrawnCertificates, time.GetUtcNow());
@@ -90,11 +77,6 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
             ? $"the ingress proxy's port {port} is published by service {service.Spec.Annotations.Name}"
             : null).FirstOrDefault(e => e is not null);
 
-    /// <summary>Whether an older manager would ignore a setting, or give the console's key to proxies.</summary>
-    internal static bool NeedEdgeOptions(StoreView view, IngressConfig? config) =>
-        config?.Spec is { NeedsCurrentProxies: true } or { Console: not null }
-        || view.All<HostCertificate>().Any(row => row.IsForConsole);
-
     /// <summary>Null unless the settings name a default host that gets no certificate.</summary>
     internal static string? DefaultSniErrorOf(StoreView view, IngressConfig config)
     {
@@ -108,11 +90,6 @@ public sealed class IngressSettings(ISwarmStore store, TimeProvider time)
 
     private void ApplyEdgeOptions(StoreView view, IngressConfig next, bool rotatesLocalCa)
     {
-        if (rotatesLocalCa || NeedEdgeOptions(view, next))
-        {
-            ManagerCapabilities.Require(view, NodeCapabilities.EdgeOptions);
-        }
-
         ConsoleSettings.RequireFreeHost(view, next.Spec);
         if (next.Spec.DefaultSni != view.IngressConfig?.Spec.DefaultSni && DefaultSniErrorOf(view, next) is { } error)
         {

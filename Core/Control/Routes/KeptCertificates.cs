@@ -14,7 +14,6 @@ public static class KeptCertificates
     /// <returns>Null if the row is not kept at this time.</returns>
     public static DateTimeOffset? KeptUntil(HostCertificate? row, IngressConfig config, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(config);
         if (row is null || !IsFormer(row, config) || config.Reissue)
         {
             return null;
@@ -33,8 +32,6 @@ public static class KeptCertificates
     /// <summary>By former directory, the routed hosts whose certificates are kept or are being reissued.</summary>
     public static IReadOnlyList<FormerCertificates> Summarize(StoreView view, IngressConfig config, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(config);
         var rows = RouteQueries.All(view)
             .Where(route => !route.PlainHttp)
             .Select(route => route.Host)

@@ -21,7 +21,8 @@ public static class ProxyItems
     private static readonly ConditionalWeakTable<IngressSpec, ConstraintSet> Constraints = [];
 
     /// <summary>Whether the node runs the proxy.</summary>
-    public static bool IsProxyNode(IngressConfig? config, Node? node) => config?.Spec is { Enabled: true } spec && NodeCapabilities.Routes.IsSupportedBy(node)
+    public static bool IsProxyNode(IngressConfig? config, Node? node) =>
+        config?.Spec is { Enabled: true } spec && node.RunsSwarmd()
         && Constraints.GetValue(spec, s => ConstraintSet.Of(new TaskSpec { Placement = new Placement { Constraints = { s.Constraints } } })).Matches(node!);
 
     /// <summary>The routes that are served for the service. Protection waits for no canary or dependency.</summary>
@@ -38,15 +39,14 @@ public static class ProxyItems
             return null;
         }
 
-        var service = OlderProxies.ServiceWith([new ServiceRoute { Host = console.Host, Redirect = console.Url }]);
+        var redirect = new ServiceRoute { Host = console.Host, Redirect = console.Url };
+        var service = new ProxyService { Routes = { redirect } };
         return new ProxyItem { Id = ConsoleSpec.ItemId, Service = service };
     }
 
     /// <summary>The ports at which proxies reach the service's tasks, including those of earlier versions that still run.</summary>
     public static IEnumerable<uint> TargetPortsOf(StoreView view, Service service)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(service);
         var ports = TargetPortsIn([service.Spec, service.PreviousSpec]).Distinct().ToList();
         if (TargetPortsIn(SpecFacts.EarlierSpecs(view, service)).All(ports.Contains))
         {
@@ -63,7 +63,6 @@ public static class ProxyItems
     /// <summary>Null for an object that does not concern proxies.</summary>
     public static ProxyItem? Of(StoreView view, IStoreObject? item)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return item switch
         {
             IngressConfig config => new ProxyItem { Id = config.Id, Settings = SettingsOf(config) },
@@ -134,7 +133,7 @@ public static class ProxyItems
         var item = Shared.GetValue(service, _ => ItemOf(view, service));
 
         // A secret that was missing can come back without a change of the service.
-        var isWhole = item.Service.FullRoutes
+        var isWhole = item.Service.Routes
             .All(route => route.BasicAuth.Length == 0 || item.Service.Passwords.ContainsKey(route.BasicAuth));
         return isWhole ? item : ItemOf(view, service);
     }
@@ -142,7 +141,7 @@ public static class ProxyItems
     private static ProxyItem ItemOf(StoreView view, Service service)
     {
         var routes = RoutesOf(service);
-        var item = OlderProxies.ServiceWith(routes);
+        var item = new ProxyService { Routes = { routes } };
         item.Name = service.Spec.Annotations.Name;
         item.Owner = service.Owner;
         item.Stack = ProblemObjects.StackOf(service);
@@ -170,7 +169,7 @@ public static class ProxyItems
     private static IEnumerable<uint> TargetPortsIn(IEnumerable<ServiceSpec?> specs) =>
         specs.SelectMany(spec => spec.ForwardedRoutes()).Select(route => route.TargetPort);
 
-    // An update that older managers have begun has no earlier routes, and only its ports follow the tasks.
+    // An update that was begun before 0.5.0 has no earlier routes, and only its ports follow the tasks.
     private static ServiceRoute? OwnRouteOf(Service service, SwarmTask task, ServiceSpec spec, ServiceRoute route)
     {
         if (service.EarlierRoutes.Count > 0)
@@ -214,12 +213,6 @@ public static class ProxyItems
             {
                 backend.Routes[route.Name] = new BackendRoute { Port = port, StrippedPrefix = StrippedPrefixOf(own) };
             }
-        }
-
-        // An older proxy sends it the requests of all routes, which must not reach another program's port.
-        foreach (var route in routes)
-        {
-            ports.TryAdd(route.TargetPort, ports.Values.FirstOrDefault());
         }
 
         backend.Ports.Add(ports.Where(port => port.Key != port.Value).ToDictionary());

@@ -55,9 +55,6 @@ public static class ProxyProblems
         return symptom with { CausedBy = down is null ? [] : [ProblemIds.OfDownNode(down.Id)] };
     }
 
-    internal static Symptom OfOutdated(ProblemObject subject, string cause) =>
-        new(ProblemKinds.ProxyOutdated, Severity.Warning, subject, cause, Remedy.Manual("upgrade the node"), Exclude);
-
     internal static IEnumerable<Symptom> OfSettings(StoreView view, IEnumerable<Service> routed, DateTimeOffset now)
     {
         if (view.IngressConfig is not { Spec.Enabled: true } config)
@@ -76,12 +73,6 @@ public static class ProxyProblems
             var cause = $"certificates from {staging} are still served, and browsers do not trust a staging CA";
             var reissue = Remedy.Run("replace them", "ingress enable --reissue");
             yield return OfCluster(ProblemKinds.StagingCertificate, Severity.Warning, cause, reissue);
-        }
-
-        const string Ignored = "--proxy-protocol-from and --default-sni have no effect";
-        if (config.Spec.NeedsCurrentProxies && OlderProxies.Describe(Ignored, OlderProxies.In(view).Value) is { } where)
-        {
-            yield return OfOutdated(ProblemObjects.Cluster, where);
         }
 
         if (IngressSettings.DefaultSniErrorOf(view, config) is { } error)

@@ -10,7 +10,6 @@ public static class ReplacedCertificates
     /// <summary>The settings without the hosts that no longer need one; null if nothing changes.</summary>
     public static IngressConfig? Trim(StoreView view, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
         if (view.IngressConfig is not { } config || !In(config).Any())
         {
             return null;

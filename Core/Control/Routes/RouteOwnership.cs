@@ -10,8 +10,6 @@ public static class RouteOwnership
     /// <summary>Why the service cannot have the spec's routes; null if it can.</summary>
     public static string? ConflictOf(StoreView view, string serviceId, ServiceSpec spec)
     {
-        ArgumentNullException.ThrowIfNull(spec);
-        ArgumentNullException.ThrowIfNull(view);
         if (ConsoleSettings.ConflictOf(view.IngressConfig?.Spec, spec) is { } reserved)
         {
             return reserved;
@@ -24,8 +22,6 @@ public static class RouteOwnership
     /// <exception cref="UseCaseException">Another service has one of the routes.</exception>
     public static void Require(StoreTransaction transaction, StoreView view, params IReadOnlyCollection<Service> written)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
-        ArgumentNullException.ThrowIfNull(view);
         var claimed = new Dictionary<string, Service>();
         foreach (var service in written.Where(s => !s.PendingDelete))
         {

@@ -24,7 +24,6 @@ public static class RouteProblems
     /// <summary>The problems of the ingress settings and of all certificates.</summary>
     public static IEnumerable<Symptom> OfSettings(StoreView view, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var services = view.Services.HoldingKey(StoreKeys.UseOfRoutes);
         if (ProxyProblems.OfAbsence(view, hasRoutes: services.Count > 0) is { } absence)
         {
@@ -38,10 +37,9 @@ public static class RouteProblems
             yield return symptom;
         }
 
-        var older = OlderProxies.In(view);
         foreach (var service in services)
         {
-            foreach (var symptom in ProtectionProblems.Of(view, service, older))
+            foreach (var symptom in ProtectionProblems.Of(view, service))
             {
                 yield return symptom;
             }
@@ -71,9 +69,6 @@ public static class RouteProblems
         DateTimeOffset now,
         bool wasFailing = false)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(service);
-        ArgumentNullException.ThrowIfNull(route);
         var recent = intervals.Where(interval => interval.End > now - RequestWindow).ToList();
         var isOffOnPurpose = service.IsStopped() || service.Spec.Replicated is { Replicas: 0 };
         if (isOffOnPurpose || !recent.Exists(interval => interval.Errors > 0))

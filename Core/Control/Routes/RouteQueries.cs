@@ -15,16 +15,13 @@ public static class RouteQueries
     /// <summary>All routes, by host and path.</summary>
     public static ListRoutesResponse List(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        var older = OlderProxies.In(view);
-        var routes = view.Services.HoldingKey(StoreKeys.UseOfRoutes).SelectMany(s => StatusesOf(view, s, older));
+        var routes = view.Services.HoldingKey(StoreKeys.UseOfRoutes).SelectMany(s => StatusesOf(view, s));
         return new ListRoutesResponse { IngressEnabled = view.IngressConfig?.Spec.Enabled == true, Routes = { routes.OrderBy(r => r.Route.Name, StringComparer.Ordinal) } };
     }
 
     /// <summary>The routes of all services.</summary>
     public static IEnumerable<ServiceRoute> All(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return view.Services.HoldingKey(StoreKeys.UseOfRoutes).SelectMany(ProxyItems.RoutesOf);
     }
 
@@ -52,7 +49,6 @@ public static class RouteQueries
     /// <summary>The same without replaced certificates: the one that the settings ask for.</summary>
     public static RouteCertificate ConfiguredCertificateOf(StoreView view, string host)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var config = view.IngressConfig;
 
         // Proxy nodes have the keys of all secrets.
@@ -82,15 +78,11 @@ public static class RouteQueries
     /// <summary>Why the routes of a service that was just written will not work.</summary>
     public static IEnumerable<string> WarningsOf(StoreView view, ServiceSpec? spec)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var label = SettingRows.Route.Labels[0].Key;
-        var older = OlderProxies.In(view);
         return spec?.Task?.Container?.Labels.ContainsKey(label) == true ? [$"{spec.Annotations.Name}: {label} has no effect as a container label; put it under deploy.labels"]
             : spec is not { Routes.Count: > 0 } ? []
             : view.IngressConfig?.Spec.Enabled != true ? [$"the routes of {spec.Annotations.Name} are not served until you run swarmctl ingress enable"]
             : spec.Routes.Where(r => !r.PlainHttp).Select(r => CertificateOf(view, r.Host) is { Source: Source.None } none ? $"route {r.Name}: {none.LastError}" : null)
-                .Concat(spec.Routes.Select(
-                    r => OlderProxies.ProblemOf(r, spec, older) is { } p ? $"route {r.Name}: {p}" : null))
                 .Append(RouteSettings.WarningOf(view, spec)).OfType<string>();
     }
 
@@ -108,7 +100,7 @@ public static class RouteQueries
     private static int PortOf(ProxyBackend backend, ServiceRoute route) =>
         (int?)backend.Routes.GetValueOrDefault(route.Name)?.Port ?? backend.PortFor(route.TargetPort);
 
-    private static IEnumerable<RouteStatus> StatusesOf(StoreView view, Service service, Lazy<List<Node>> older)
+    private static IEnumerable<RouteStatus> StatusesOf(StoreView view, Service service)
     {
         var backends = view.Tasks.OfService(service.Id).OrderBy(t => t.Slot).Select(t => (Task: t, Backend: ProxyItems.BackendOf(view, t)!)).Where(b => b.Backend is { IsOpen: true } && !b.Task.IsStandby).ToList();
         return ProxyItems.RoutesOf(service).Select(route => new RouteStatus
@@ -120,7 +112,6 @@ public static class RouteQueries
             Problems =
             {
                 route.IsForwarded ? ProblemsOf(view, service, route) : [],
-                OlderProxies.ProblemOf(route, service.Spec, older) is { } problem ? [problem] : Array.Empty<string>(),
                 AuthenticationRules.ProblemOf(view, service, route) is { } fault ? [fault] : Array.Empty<string>(),
             },
             Backends =

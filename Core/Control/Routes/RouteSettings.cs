@@ -39,10 +39,11 @@ internal static class RouteSettings
     {
         var isOverlay = spec.Endpoint?.RouteTransport == RouteTransport.Overlay;
         var nodes = spec.Endpoint is null || UnpublishedRoute(view, spec) is null ? [] : CandidatesOf(view, spec)
-            .FindAll(n => isOverlay ? !n.UsesSwarmdOverlay() || !NodeCapabilities.Routes.IsSupportedBy(n) : !n.Description.RunsProcesses());
+            .FindAll(n => isOverlay ? !n.UsesSwarmdOverlay() : !n.Description.RunsProcesses());
         var names = string.Join(", ", nodes.Select(n => n.DisplayName()).Order(StringComparer.Ordinal).Take(MaxNames)) + (nodes.Count > MaxNames ? " and more nodes" : "");
         return nodes.Count == 0 ? null
-            : isOverlay ? $"with its routes, {spec.Annotations.Name} cannot run on {names}: that needs the overlay networking of a current swarmd, or the routed ports published with mode=host"
+            : isOverlay ? $"with its routes, {spec.Annotations.Name} cannot run on {names}: "
+                + "that needs the overlay networking of swarmd, or the routed ports published with mode=host"
             : $"the routes of {spec.Annotations.Name} reach process tasks only, not containers on {names}; add the constraint node.executor==process or node.executor==docker";
     }
 

@@ -9,7 +9,6 @@ public static class VisitedHosts
     /// <summary>Those of the routes and of the console; none while the proxy is disabled.</summary>
     public static HashSet<string> In(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         if (view.IngressConfig?.Spec is not { Enabled: true } spec)
         {
             return [];

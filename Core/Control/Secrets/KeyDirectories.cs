@@ -9,7 +9,7 @@ namespace SwarmOrleans.Control.Secrets;
 /// </summary>
 internal static class KeyDirectories
 {
-    public const string Label = NodeCapabilities.SettingLabelPrefix + "key-directory";
+    public const string Label = SettingLabels.Prefix + "key-directory";
 
     /// <exception cref="UseCaseException">The label is invalid.</exception>
     public static void Validate(ServiceSpec spec)

@@ -23,7 +23,7 @@ public sealed class StoredVariables(ISwarmStore store, TimeProvider time)
     }
 
     /// <summary>Sets and removes variables in one transaction.</summary>
-    /// <exception cref="UseCaseException">The request is invalid, exceeds a limit, or a manager is older.</exception>
+    /// <exception cref="UseCaseException">The request is invalid, or exceeds a limit.</exception>
     public async Task<UpdateVariablesResponse> UpdateAsync(
         UpdateVariablesRequest request, CancellationToken cancellationToken)
     {
@@ -34,10 +34,9 @@ public sealed class StoredVariables(ISwarmStore store, TimeProvider time)
 
         StoreTransaction Decide(StoreView view)
         {
-            ManagerCapabilities.Require(view, NodeCapabilities.StoredVariables);
             response = new UpdateVariablesResponse();
             var stored = view.Find<StackVariables>(request.Stack);
-            var next = Apply(stored, WithSupportedTemplates(view, request, response), response);
+            var next = Apply(stored, request, response);
             RequireWithinLimits(next);
             return stored switch
             {
@@ -81,22 +80,6 @@ public sealed class StoredVariables(ISwarmStore store, TimeProvider time)
                 throw UseCaseException.Invalid($"variable {name}: the value must not contain a NUL byte");
             }
         }
-    }
-
-    private static UpdateVariablesRequest WithSupportedTemplates(
-        StoreView view, UpdateVariablesRequest request, UpdateVariablesResponse response)
-    {
-        if (request.Templates.Count == 0 || ManagerCapabilities.AllSupport(view, NodeCapabilities.VariableReferences))
-        {
-            return request;
-        }
-
-        response.Warnings.Add(
-            $"{string.Join(", ", request.Templates.Keys.Order(StringComparer.Ordinal))}: stored without references, "
-            + "since a manager is older; import the file again after the upgrade");
-        var plain = request.Clone();
-        plain.Templates.Clear();
-        return plain;
     }
 
     // Their values stay as they are, instead of losing a part.

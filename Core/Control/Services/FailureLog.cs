@@ -21,7 +21,6 @@ public sealed class FailureLog
     /// <summary>Whether the change of a task is a failure of its own.</summary>
     public static bool IsFailure(SwarmTask? before, SwarmTask after)
     {
-        ArgumentNullException.ThrowIfNull(after);
         if (before is null || !before.IsWanted())
         {
             return false;

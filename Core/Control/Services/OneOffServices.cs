@@ -24,8 +24,6 @@ public static class OneOffServices
     public static async Task<Service> AdmitAsync(
         ISwarmStore store, StoreView view, ExecRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(request);
         var name = request.ServiceSpec.Annotations.Name;
         var stored = view.FindByName<Service>(name);
         SessionAccess.RequireMayRunSpec(view, name, stored);

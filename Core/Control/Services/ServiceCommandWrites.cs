@@ -20,7 +20,6 @@ public sealed class ServiceCommandWrites(ISwarmStore store)
     public async Task<ServiceCommand> StoreAsync(
         ServiceCommand.Types.Action action, ServiceCommandRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         RequireValid(request.StopTimeout);
         var command = new ServiceCommand();
         await store.DecideAsync(
@@ -44,7 +43,6 @@ public sealed class ServiceCommandWrites(ISwarmStore store)
     /// <exception cref="UseCaseException">One is refused, or they cannot be committed.</exception>
     public async Task StartAsync(StartServicesRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         if (request.ServiceIds.Count == 0)
         {
             throw UseCaseException.Invalid("service_ids: at least one service is required");
@@ -54,7 +52,6 @@ public sealed class ServiceCommandWrites(ISwarmStore store)
 
         StoreTransaction Decide(StoreView view)
         {
-            ManagerCapabilities.Require(view, NodeCapabilities.OrderedStarts);
             var selection = request.ServiceIds.Union(request.AwaitedServiceIds).Select(view.Find<Service>);
             var order = new StartOrder(selection.OfType<Service>());
             var started = new List<Service>();
@@ -98,8 +95,6 @@ public sealed class ServiceCommandWrites(ISwarmStore store)
             throw UseCaseException.Precondition(CommandRules.RefusalOf(service));
         }
 
-        ManagerCapabilities.Require(
-            view, service.IsJob() ? NodeCapabilities.StoppedSchedules : NodeCapabilities.Lifecycle);
         return service;
     }
 }

@@ -27,7 +27,6 @@ public static class ServiceProblems
     /// <summary>Assesses a service; null stands for one that was removed.</summary>
     public static Assessment Of(StoreView view, Service? service, FailureLog? failures, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var assessment = new Assessment();
         if (service is null || service.PendingDelete)
         {

@@ -15,7 +15,6 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
     /// <summary>True when the request is one of these, and its spec does not matter.</summary>
     public static bool Concerns(UpdateServiceRequest request)
     {
-        ArgumentNullException.ThrowIfNull(request);
         return request.Rollout != RolloutAction.None && request.RollbackTo == 0;
     }
 
@@ -44,7 +43,6 @@ public sealed class ServiceRollouts(ISwarmStore store, TimeProvider time)
     /// <exception cref="UseCaseException">It is refused.</exception>
     public async Task<AdmittedService> AdmitAsync(UpdateServiceRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         if (request.ServiceVersion is null)
         {
             throw UseCaseException.Invalid("service_version is required");

@@ -98,7 +98,6 @@ public sealed class Services(ISwarmStore store, IIdSource ids, TimeProvider time
     /// <exception cref="UseCaseException">It is refused.</exception>
     public async Task<AdmittedService> AdmitAsync(UpdateServiceRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         if (request.ServiceId.Length == 0 || request.ServiceVersion is null)
         {
             throw UseCaseException.Invalid("service_id and service_version are required");

@@ -9,16 +9,15 @@ internal static class DockerSocketAccess
     /// <summary>The value of <see cref="ContainerSpec.SwarmSocket"/> for a valid container service.</summary>
     /// <param name="spec">The requested spec.</param>
     /// <param name="stored">The current spec; null for a new service.</param>
-    /// <param name="isSupported">Whether every manager supports the setting. Until then it is not the default, so that deployments keep working during an upgrade.</param>
     /// <exception cref="UseCaseException">The label has an unknown value.</exception>
-    public static bool Decide(ServiceSpec spec, ServiceSpec? stored, Func<bool> isSupported)
+    public static bool Decide(ServiceSpec spec, ServiceSpec? stored)
     {
         var isMounted = spec.Task.Container.Mounts.Any(DockerSocketMount.Matches);
         return (spec.Annotations.Labels.TryGetValue(DockerSocketMount.Label, out var label) ? label : null) switch
         {
             "engine" => false,
             "swarm" => isMounted,
-            null => isMounted && (stored?.Task?.Container?.SwarmSocket == true || (!IsScaling(spec, stored) && isSupported())),
+            null => isMounted && (stored?.Task?.Container?.SwarmSocket == true || !IsScaling(spec, stored)),
             _ => throw UseCaseException.Invalid($"label {DockerSocketMount.Label}: \"{label}\" must be swarm or engine"),
         };
     }

@@ -13,7 +13,7 @@ internal sealed record ServiceSetting(Func<ServiceSpec, object?> Get, Action<Ser
 /// <param name="Apply">Takes the spec, the key for error messages, and the value to parse.</param>
 internal sealed record SettingLabel(string Name, Action<ServiceSpec, string, string> Apply)
 {
-    public string Key { get; } = NodeCapabilities.SettingLabelPrefix + Name;
+    public string Key { get; } = SettingLabels.Prefix + Name;
 
     public string? ValueIn(ServiceSpec? spec) => spec?.Annotations?.Labels.GetValueOrDefault(Key);
 

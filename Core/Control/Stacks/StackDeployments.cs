@@ -42,7 +42,6 @@ public sealed class StackDeployments(
     /// <exception cref="UseCaseException">It is refused, or fails: the running stack is as it was.</exception>
     public async Task<DeployedStack> ReleaseAsync(DeployStackRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         var view = await ReadyAsync(request, cancellationToken);
         await TryAsync(new TrialStore(view, time), request, cancellationToken);
         var run = new StackRun(store, request, new StackIds(ids), time, requireSupported);
@@ -77,7 +76,6 @@ public sealed class StackDeployments(
     /// <summary>Pins the request's images to what their registries have, as far as it asks for that.</summary>
     public Task<PinnedImages> PinImagesAsync(DeployStackRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         return request.PinAsync(store.Current, registries, time, cancellationToken);
     }
 
@@ -97,7 +95,6 @@ public sealed class StackDeployments(
     public async Task<DeployedStack> TryAsync(
         TrialStore trial, DeployStackRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(trial);
         var run = new StackRun(new DeployerStore(trial), request, new StackIds(ids), time, requireSupported);
         var changes = await run.DeployAsync(trial.Current, cancellationToken);
         if (PlanOneOff(trial.Current, request) is { } oneOff)
@@ -118,7 +115,6 @@ public sealed class StackDeployments(
     /// <returns>Null if it has none.</returns>
     public ServiceSpec? OneOffServiceOf(DeployStackRequest request)
     {
-        ArgumentNullException.ThrowIfNull(request);
         return PlanOneOff(store.Current, request)?.Spec;
     }
 

@@ -172,7 +172,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             ExplicitStartRules.Complete(view, spec, stored: null, Now);
             ProjectSpecs.Complete(view, spec, stored: null, renewsVolumes: false);
             MigrationMarks.Apply(view, spec, stored: null, request);
-            var firstOrder = SafeDefaults.Apply(spec, stored: null, UnsetSettingsOf(view, name));
+            var firstOrder = SafeDefaults.Apply(spec, stored: null, request.UpdateDefaults.GetValueOrDefault(name));
             var created = new PlannedService(null, spec, ids.Of(ObjectKind.Service, name));
             RecordChange(StackChange.Types.Action.Create, "service", name, created.Id, next: spec);
             _changes[^1].Note = firstOrder;
@@ -195,7 +195,6 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
                 ExplicitStartRules.Complete(view, spec, stored, Now);
             }
 
-
             var hasNeverCompleted = stored.SkippedRun is { IsDue: true } && SkippedRuns.CountsAsCompleted(stored);
             if (request.OneOffService is null && (hasNeverCompleted || UndoneMigrations.IsDue(view, stored)))
             {
@@ -209,7 +208,7 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
             MigrationMarks.Apply(view, spec, stored, request);
             ServiceChange.Check(stored.Spec, spec);
         });
-        var order = SafeDefaults.Apply(spec, stored, UnsetSettingsOf(view, name));
+        var order = SafeDefaults.Apply(spec, stored, request.UpdateDefaults.GetValueOrDefault(name));
         var isSame = stored.Spec.Equals(spec) && stored.SkippedRun is not { RemovesService: true };
         var isForRun = request.OneOffService is not null;
         if (!isSame && isForRun && RolledBackStacks.WouldUndo(view, request.Name, stored, spec))
@@ -224,11 +223,6 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         _changes[^1].Note = keptImage ?? (isSame && stored.HasSafeDefaults ? "" : order);
         return isSame ? null : new PlannedService(stored, spec, stored.Id);
     }
-
-    private UpdateDefaults? UnsetSettingsOf(StoreView view, string service) =>
-        ManagerCapabilities.AllSupport(view, NodeCapabilities.Releases)
-            ? request.UpdateDefaults.GetValueOrDefault(service)
-            : null;
 
     // Keeps the fields that stack files lack: the force-update counter and registry credentials.
     private static void Keep(ServiceSpec old, ServiceSpec next)

@@ -43,7 +43,6 @@ public sealed class StackReleases(
         RequireName("name", request.Name);
         ReleaseWrites.RequireValid(request.Note);
         var view = await store.ViewAsync(cancellationToken);
-        ManagerCapabilities.Require(view, NodeCapabilities.Releases);
         var target = RollbackChoice.Of(view, request.Name, request.Number);
         var specs = view.Find<ReleaseSpecs>(target.Id)!;
         var deployment = new DeployStackRequest

@@ -104,8 +104,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
     {
         var now = Timestamp.FromDateTimeOffset(time.GetUtcNow());
         var written = plan.Services.Select(service => Write(service, plan.RollbackTo, now)).ToList();
-        var makesRelease = ManagerCapabilities.AllSupport(view, NodeCapabilities.Releases);
-        foreach (var service in written.Where(_ => makesRelease))
+        foreach (var service in written)
         {
             service.Rollout = new RolloutStatus { Rule = RolloutStatus.Types.Rule.Release };
             service.HasSafeDefaults |= view.Find<Service>(service.Id) is null;
@@ -129,19 +128,16 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
             Started = new DeploymentStarts(view, request, now.ToDateTimeOffset()).Add(transaction);
         }
 
-        if (makesRelease)
+        if (plan.RollbackTo == 0 && request.OneOffService is null)
         {
-            if (plan.RollbackTo == 0 && request.OneOffService is null)
-            {
-                PausedUpdates.Resume(transaction, view, request);
-            }
+            PausedUpdates.Resume(transaction, view, request);
+        }
 
-            var id = ids.Of(ObjectKind.Release, request.Name);
-            Release = new ReleaseWrites(view, request, plan, now).Add(transaction, id, written, _changes.Count > 0);
-            if (Release?.Id == id)
-            {
-                VerdictWrites.Add(transaction, view, Release);
-            }
+        var id = ids.Of(ObjectKind.Release, request.Name);
+        Release = new ReleaseWrites(view, request, plan, now).Add(transaction, id, written, _changes.Count > 0);
+        if (Release?.Id == id)
+        {
+            VerdictWrites.Add(transaction, view, Release);
         }
 
         return transaction;

@@ -15,7 +15,6 @@ internal static class Conversions
     /// <exception cref="UseCaseException">An engine has no agent on its machine, or a service would move back.</exception>
     public static StoreTransaction Step(StoreView view, Cluster cluster, Conversion next)
     {
-        ManagerCapabilities.Require(view, NodeCapabilities.Migration);
         var (isFirst, isLast) = (cluster.Conversion is null, next.WaitingServiceIds.Count + next.StoppedServiceIds.Count == 0);
         if (!isFirst && next.WaitingServiceIds.Except(cluster.Conversion!.WaitingServiceIds).FirstOrDefault() is { } moved)
         {

@@ -10,7 +10,6 @@ public static class FormerManagers
     /// <summary>The engine's node with the socket that a registering manager offers; null if nothing changes.</summary>
     public static Node? Link(StoreView view, Node manager)
     {
-        ArgumentNullException.ThrowIfNull(view);
         if (manager is not { Role: NodeRole.Manager, Description.MemberEngine: { ApiSocket.Length: > 0 } offer }
             || view.Find<Node>(offer.NodeId) is not { Description.IsEngine: true } engine || engine.FormerManager?.ApiSocket == offer.ApiSocket)
         {
@@ -31,8 +30,6 @@ public static class FormerManagers
     /// <summary>The task as its node is told to run it.</summary>
     public static SwarmTask WithApiSocket(StoreView view, SwarmTask task)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(task);
         if (task.Spec?.Container?.SwarmSocket != true || view.Find<Node>(task.NodeId)?.FormerManager is not { ApiSocket: { Length: > 0 } socket })
         {
             return task;

@@ -19,7 +19,6 @@ public static class GossipFault
     /// <summary>A symptom for each affected engine.</summary>
     public static IEnumerable<Symptom> Of(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         foreach (var node in (Exists(view) ? view.All<Node>() : []).Where(IsExposed))
         {
             var subject = ProblemObjects.Of(node);

@@ -30,15 +30,10 @@ public sealed class LogDeletions(ISwarmStore store, TimeProvider time)
         var view = await store.ViewAsync(cancellationToken);
         await store.DecideAsync(view, current => Decide(current, request), cancellationToken);
         var response = new DeleteSavedLogsResponse();
-        foreach (var node in view.All<Node>().Where(NodeCapabilities.History.IsSupportedBy).Where(TaskFacts.IsDown))
+        foreach (var node in view.All<Node>().Where(ProtocolLevels.RunsSwarmd).Where(TaskFacts.IsDown))
         {
             response.Warnings.Add(
                 $"node {node.DisplayName()} is down; it deletes any saved logs of {request.Stack} when it returns");
-        }
-
-        if (!ManagerCapabilities.AllSupport(view, NodeCapabilities.History))
-        {
-            response.Warnings.Add($"some saved logs of {request.Stack} may stay until all managers are upgraded");
         }
 
         return response;

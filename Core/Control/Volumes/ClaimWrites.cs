@@ -11,21 +11,11 @@ namespace SwarmOrleans.Control.Volumes;
 /// <summary>The store writes that placements, rejections and upgrades make to claims.</summary>
 public static class ClaimWrites
 {
-    /// <summary>Whether every manager can store claims. Once a row exists, managers that cannot are not admitted.</summary>
-    public static bool AreEnabled(StoreView view)
-    {
-        ArgumentNullException.ThrowIfNull(view);
-        return view.LocalVolumes.HasRows || (ManagerCapabilities.AllSupport(view, NodeCapabilities.LocalVolumes)
-            && view.All<Manager>().Select(m => view.Find<Node>(m.Id)).All(node => node is null || NodeCapabilities.LocalVolumes.IsSupportedBy(node)));
-    }
-
     /// <summary>Adds a placement's claims to its transaction, and makes it conflict with operations on the volumes (VOL-1, VOL-5).</summary>
     /// <returns>False if the decision assumed other claims than the view has.</returns>
     public static bool AddPlacement(StoreTransaction transaction, PlacementDecision decision, StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
-        ArgumentNullException.ThrowIfNull(decision);
-        if (decision.Node is not { } node || !LocalMounts.Any(decision.Task.Spec) || !AreEnabled(view))
+        if (decision.Node is not { } node || !LocalMounts.Any(decision.Task.Spec))
         {
             return decision.VolumeClaims.Count == 0;
         }
@@ -41,8 +31,6 @@ public static class ClaimWrites
     /// <summary>Claims for tasks that got their node without one, as under an earlier release.</summary>
     public static IEnumerable<VolumeClaim> Missing(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
-
         // The most recent task that has run knows best where the data is.
         return view.All<Service>().Where(s => LocalMounts.Any(s.Spec?.Task) && !s.IsPerNode()).SelectMany(s => view.Tasks.OfService(s.Id))
             .Where(t => t.IsWanted() && t.IsOnNode() && !t.IsCanary()).OrderByDescending(t => t.Observed()).ThenByDescending(t => t.StateTime()).ThenBy(t => t.Id, StringComparer.Ordinal)
@@ -53,8 +41,6 @@ public static class ClaimWrites
     /// <summary>Takes back the claims made for a task that its agent rejected. It wrote nothing, and its node may lack the image or the bind path.</summary>
     public static StoreTransaction Revert(StoreView view, SwarmTask rejected)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(rejected);
         var (transaction, demand) = (new StoreTransaction(), VolumeDemand.Of(rejected, view.Cluster));
         foreach (var claim in demand.Volumes.Select(v => view.Find<VolumeClaim>(demand.ClaimId(v.Name))).OfType<VolumeClaim>().Where(c => c.TaskId == rejected.Id))
         {
@@ -84,7 +70,7 @@ public static class ClaimWrites
     {
         var stored = view.LocalVolumes.Copy(nodeId, volume);
         var isBind = LocalMounts.IsBind(volume);
-        if (isBind && stored is null && (mark != Mark.Stale || !CopySources.AreEnabled(view)))
+        if (isBind && stored is null && mark != Mark.Stale)
         {
             return transaction;
         }

@@ -24,16 +24,6 @@ public interface IVolumeAgents
         RestoreCommand import,
         Action<int> progress,
         CancellationToken cancellationToken);
-
-    /// <summary>The same in a swarm with older nodes. It discards an earlier staged copy of that volume.</summary>
-    Task<IStagedVolume> CopyAsync(
-        string sourceNodeId,
-        string targetNodeId,
-        string volume,
-        long neededBytes,
-        bool overwrite,
-        Action<int> progress,
-        CancellationToken cancellationToken);
 }
 
 /// <summary>A volume that is ready for its swap.</summary>
@@ -41,12 +31,3 @@ public interface IVolumeAgents
 /// <param name="Labels">Those that it has on the source.</param>
 /// <param name="FormerIdentity">Of the data that the target has in place; null for none.</param>
 public sealed record StagedCopy(string Volume, IDictionary<string, string> Labels, CopyIdentity? FormerIdentity);
-
-/// <summary>A complete copy that no container can see yet. It is discarded unless it is installed before it is disposed.</summary>
-public interface IStagedVolume : IDisposable
-{
-    /// <summary>
-    /// Makes it the volume's content, atomically and durably, and then stores its identity, if it has one.
-    /// </summary>
-    Task InstallAsync(CopyIdentity? identity, CancellationToken cancellationToken);
-}

@@ -17,8 +17,7 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
     /// <summary>The volumes of all nodes. A node that cannot be asked is listed from the store, with a warning.</summary>
     public async Task<ListLocalVolumesResponse> ListAsync(ListLocalVolumesRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        var view = OperationPlans.RequireEnabled(await store.ViewAsync(cancellationToken));
+        var view = await store.ViewAsync(cancellationToken);
         var response = new ListLocalVolumesResponse { Volumes = { LocalVolumeQueries.List(view, request.Volume, request.NodeId) } };
         foreach (var nodes in response.Volumes.Where(v => request.Details && !LocalMounts.IsBind(v.Name)).GroupBy(v => v.NodeId).Chunk(MaxConcurrentNodes))
         {
@@ -30,7 +29,7 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
 
     /// <summary>Deletes a copy's claims, so that their tasks may start elsewhere.</summary>
     public async Task ReleaseAsync(LocalVolumeRequest request, CancellationToken cancellationToken) => await store.DecideAsync(
-        OperationPlans.RequireEnabled(await store.ViewAsync(cancellationToken)),
+        await store.ViewAsync(cancellationToken),
         view =>
         {
             var volume = Unused(view, request);
@@ -47,9 +46,8 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
     /// <summary>Deletes a copy with its data.</summary>
     public async Task RemoveAsync(LocalVolumeRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         OperationPlans.RequireName(request.Volume);
-        var view = OperationPlans.RequireEnabled(await store.ViewAsync(cancellationToken));
+        var view = await store.ViewAsync(cancellationToken);
         var volume = request.NodeId.Length > 0 ? Unused(view, request) : throw UseCaseException.Invalid("node_id is required");
         if (!request.Force && volume.State == LocalVolume.Types.State.Claimed
             && ClaimsOn(view, volume).FirstOrDefault(c => view.FindByName<Service>(c.Service) is { PendingDelete: false }) is { } claim)
@@ -69,7 +67,6 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
     public async Task<LocalVolumeResponse> ReportAsync(
         string nodeId, VolumeInventory inventory, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(inventory);
         if (inventory.Local.Count + inventory.Remote.Count > MaxPerNode)
         {
             throw UseCaseException.Invalid($"a node can report at most {MaxPerNode} named volumes");
@@ -81,7 +78,7 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
         }
 
         CopySources.RequireValid(inventory.Sources.Values);
-        var view = OperationPlans.RequireEnabled(store.Current);
+        var view = store.Current;
         if (!InventoryWrites.Of(view, nodeId, inventory).IsEmpty)
         {
             await store.DecideAsync(
@@ -91,9 +88,9 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
             view = store.Current;
         }
 
-        var response = new LocalVolumeResponse { AwaitsUpgrade = !CopyIdentities.AreEnabled(view) };
+        var response = new LocalVolumeResponse();
         BoundCopies.Watch(response, view, nodeId);
-        if (inventory.HasIdentities && !response.AwaitsUpgrade)
+        if (inventory.HasIdentities)
         {
             response.Updates.AddRange(InventoryWrites.UpdatesFor(view, nodeId));
         }

@@ -17,7 +17,6 @@ public static class LocalVolumeQueries
     /// <summary>Known volumes and claimed bind paths, by name and node. An empty filter matches all.</summary>
     public static List<LocalVolume> List(StoreView view, string volume = "", string nodeId = "")
     {
-        ArgumentNullException.ThrowIfNull(view);
         var nodeIds = nodeId.Length > 0 ? [nodeId] : view.All<Node>().Select(n => n.Id).Union(view.All<VolumeClaim>().Select(c => c.NodeId));
         var judge = new CopyJudge(view);
         return [.. nodeIds.SelectMany(id => ListOn(view, judge, id, volume))
@@ -27,8 +26,6 @@ public static class LocalVolumeQueries
     /// <summary>The warnings of a service's claims, for as long as the copies that they left exist.</summary>
     public static IEnumerable<string> LeftBehindBy(StoreView view, Service service)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(service);
         return view.LocalVolumes.ClaimsBy(service.Spec.Annotations.Name).Where(c => c.Warning.Length > 0 && view.LocalVolumes.Copy(c.PreviousNodeId, c.Volume) is not null)
             .OrderBy(c => c.Slot).Select(c => c.Warning);
     }
@@ -36,8 +33,6 @@ public static class LocalVolumeQueries
     /// <summary>Whether the slot of a task has a claim on another node, for a volume that the task mounts.</summary>
     public static bool IsClaimedElsewhere(StoreView view, SwarmTask task)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(task);
         if (!LocalMounts.Any(task.Spec) || view.Find<Service>(task.ServiceId).IsPerNode())
         {
             return false;
@@ -51,7 +46,6 @@ public static class LocalVolumeQueries
     /// <summary>The tasks that use an operation's volumes on its nodes and have not ended.</summary>
     public static IEnumerable<SwarmTask> UsersOf(StoreView view, VolumeOperation operation)
     {
-        ArgumentNullException.ThrowIfNull(operation);
         return operation.NodeIds.SelectMany(id => view.Tasks.OfNode(id))
             .Where(t => t.IsOnNode() && view.Mounts(t, operation) && !VolumeLocks.Spares(operation, t));
     }

@@ -11,12 +11,6 @@ public static class MoveSwaps
 {
     private const int MaxStemLength = 200;
 
-    /// <summary>False if an older node takes part, or an older leader has begun to install the data.</summary>
-    public static bool AreUsedBy(StoreView view, VolumeOperation move) => move.Swap is not null
-        || (move.Installed.Count == 0
-            && ManagerCapabilities.AllSupport(view, NodeCapabilities.ReversibleMoves)
-            && RestoreFacts.IsReversibleOn(view, move.TargetNodeId));
-
     /// <summary>The moves with an attempt that their target has not ended.</summary>
     public static IEnumerable<VolumeOperation> Open(StoreView view) =>
         view.All<VolumeOperation>().Where(operation => operation.Swap is not null);
@@ -32,7 +26,9 @@ public static class MoveSwaps
         OperationId = move.Id,
         AsideName = AsideNameOf(move, volume),
         Sequence = move.Swap.Version + (verb is Verb.Revert or Verb.Finish ? 1u : 0),
-        Force = move.Force,
+
+        // A version before 0.5.0 may have installed this volume before the upgrade.
+        Force = move.Force || move.Installed.Contains(volume),
         IsMove = true,
         Identity = move.Swap.FormerCopies.FirstOrDefault(copy => copy.Volume == volume)?.Identity,
         KeepsOnly = HasCommitted(move) ? RestoreContent.Restored : RestoreContent.Former,

@@ -11,16 +11,16 @@ using Type = SwarmOrleans.Contracts.VolumeOperation.Types.Type;
 namespace SwarmOrleans.Control.Volumes;
 
 /// <summary>Turns requests into operations, and refuses those that the view shows cannot succeed. Pure; refusals are <see cref="UseCaseException"/>s.</summary>
-internal static class OperationPlans
+public static class OperationPlans
 {
     public static VolumeOperation Of(Type type, LocalVolumeRequest request, StoreView view)
     {
-        if (type != Type.Claim || !LocalMounts.IsBind(request.Volume) || !CopySources.AreEnabled(view))
+        if (type != Type.Claim || !LocalMounts.IsBind(request.Volume))
         {
             RequireName(request.Volume);
         }
 
-        var (source, target) = NodesOf(type, request, RequireEnabled(view));
+        var (source, target) = NodesOf(type, request, view);
         var operation = new VolumeOperation
         {
             Type = type,
@@ -85,17 +85,6 @@ internal static class OperationPlans
             ? ", and \"swarmctl compose up --relocate-mounts\" in the copy"
             : ""));
 
-    public static StoreView RequireEnabled(StoreView view)
-    {
-        if (ClaimWrites.AreEnabled(view))
-        {
-            return view;
-        }
-
-        ManagerCapabilities.Require(view, NodeCapabilities.LocalVolumes);
-        throw UseCaseException.Precondition("volume claims are unavailable until the agents of all managers have registered");
-    }
-
     public static void RequireName(string volume)
     {
         if (!LocalMounts.IsVolumeName(volume))
@@ -112,8 +101,7 @@ internal static class OperationPlans
         {
             null => "is not in the swarm",
             { Description.IsEngine: true } => "is a stock Docker engine, which gives no access to its volumes",
-            _ when !view.IsConnected(nodeId) => "is not READY",
-            var node when !NodeCapabilities.LocalVolumes.IsSupportedBy(node) => "gives no access to its volumes; upgrade its swarmd",
+            var node when !view.IsConnected(nodeId) || node.Description is null => "is not READY",
             var node when node.Description.RunsProcesses() => "runs tasks as processes and has no volumes",
             _ => null,
         };
@@ -209,7 +197,7 @@ internal static class OperationPlans
         }
 
         var hasBoundData = copy is { Mark: VolumeCopy.Types.Mark.Bound, Source.IsMissing: false };
-        if (type == Type.Claim && NodeCapabilities.LocalVolumes.IsSupportedBy(target) && !hasBoundData)
+        if (type == Type.Claim && target.RunsSwarmd() && !hasBoundData)
         {
             // Other nodes report no volumes, so the operator is trusted.
             Find(target.Id, "--node");

@@ -23,8 +23,6 @@ public static class OperationSteps
     /// <param name="unchangedFor">How long this leader has seen the same version of it.</param>
     public static VolumeOperation Next(VolumeOperation operation, StoreView view, TimeSpan unchangedFor)
     {
-        ArgumentNullException.ThrowIfNull(operation);
-        ArgumentNullException.ThrowIfNull(view);
         return operation.Phase switch
         {
             Phase.Stopping => AwaitStop(operation, view, unchangedFor),

@@ -7,19 +7,9 @@ namespace SwarmOrleans.Control.Volumes;
 /// <summary>The transactions of a volume operation that change more than its own row. Each conflicts if the operation has changed.</summary>
 public static class OperationWrites
 {
-    /// <summary>Commits before a move installs a copy. It proves that the move is still current, and keeps the copy from attracting tasks after a rollback.</summary>
-    public static StoreTransaction BeforeInstall(StoreView view, VolumeOperation operation, string volume)
-    {
-        ArgumentNullException.ThrowIfNull(operation);
-        return new StoreTransaction().Update(new VolumeOperation(operation) { Installed = { operation.Installed.Contains(volume) ? [] : (string[])[volume] } })
-            .SetMark(view, operation.TargetNodeId, volume, Mark.Stale, $"from an unfinished {operation.Title}");
-    }
-
     /// <summary>Switches the claims to the target and releases the locks. Nothing is rolled back afterwards (VOL-7).</summary>
     public static StoreTransaction Complete(StoreView view, VolumeOperation operation)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(operation);
         var transaction = new StoreTransaction().Update(new VolumeOperation(operation) { Phase = VolumeOperation.Types.Phase.Starting, Note = "" });
         if (operation.TargetNodeId.Length == 0)
         {

@@ -17,7 +17,6 @@ public static class ProjectPins
     public static void Move(
         StoreTransaction transaction, StoreView view, string fromNodeId, string toNodeId, string project)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
         var config = ConfigOf(view, project);
         var record = new MountRecord(config?.Spec.Annotations.Labels);
         if (config is not null && record.NodeId == fromNodeId)

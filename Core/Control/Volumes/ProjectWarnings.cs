@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Constraints;
 using SwarmOrleans.Control.Exec;
+using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Proposals;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
@@ -10,8 +11,6 @@ namespace SwarmOrleans.Control.Volumes;
 /// <summary>Warns of what a deployment does to the data of a Compose project's services. Pure.</summary>
 internal static class ProjectWarnings
 {
-    private const int MaxNames = 5;
-
     public static void Warn(Proposal proposal, Admitted admitted)
     {
         var changed = proposal.Written
@@ -27,7 +26,7 @@ internal static class ProjectWarnings
         var updated = changed.FindAll(change => change.OldSpec?.Task.Container is not null);
         var warnings = updated.Where(_ => proposal.Deployment is not null).Select(MovedTag)
             .Concat(updated.Select(NewAnonymousVolumes))
-            .Append(NodesWithoutLifecycle(proposal.View, changed));
+            .Append(EligibleEngines(proposal.View, changed));
         admitted.Warnings.AddRange(warnings.OfType<string>());
     }
 
@@ -109,17 +108,15 @@ internal static class ProjectWarnings
             + "if it has any, their data reaches the new task this time only if that runs on the same node";
     }
 
-    private static string? NodesWithoutLifecycle(StoreView view, List<StackChange> changes)
+    private static string? EligibleEngines(StoreView view, List<StackChange> changes)
     {
-        var lacking = view.All<Node>().Where(LacksLifecycle).ToList();
+        var engines = view.All<Node>().Where(IsActiveEngine).ToList();
         var services = new List<string>();
         var nodes = new SortedSet<string>(StringComparer.Ordinal);
-        foreach (var change in changes)
+        foreach (var change in changes.Where(change => SpecLevels.Of(change.NewSpec) == ProtocolLevels.Engine))
         {
-            var task = change.NewSpec.Task;
-            var constraints = ConstraintSet.Of(task);
-            var eligible = lacking.Where(node => constraints.Matches(node) && HasCapabilities(node, task));
-            var names = eligible.Select(node => node.DisplayName()).ToList();
+            var constraints = ConstraintSet.Of(change.NewSpec.Task);
+            var names = engines.Where(constraints.Matches).Select(node => node.DisplayName()).ToList();
             if (names.Count > 0)
             {
                 services.Add(change.Name);
@@ -132,24 +129,10 @@ internal static class ProjectWarnings
             return null;
         }
 
-        return $"tasks of {Listed(services)} may run on {Listed(nodes)}, where a stock Docker engine or an older "
-            + "swarmd replaces a container instead of restarting it, and does not keep its image's volumes";
+        return $"tasks of {NameLists.Of(services)} may run on {NameLists.Of(nodes)}, where a stock Docker engine "
+            + "replaces a container instead of restarting it, and does not keep its image's volumes";
     }
 
-    private static bool LacksLifecycle(Node node)
-    {
-        return node.Description is { } description
-            && !description.RunsProcesses()
-            && node.Spec?.Availability is null or NodeSpec.Types.Availability.Active
-            && !NodeCapabilities.Lifecycle.IsSupportedBy(node);
-    }
-
-    private static bool HasCapabilities(Node node, TaskSpec task) =>
-        NodeCapabilities.All.All(capability => !capability.IsUsedByTask(task) || capability.IsSupportedBy(node));
-
-    private static string Listed(IReadOnlyCollection<string> names)
-    {
-        var shown = string.Join(", ", names.Take(MaxNames));
-        return names.Count > MaxNames ? $"{shown} and {names.Count - MaxNames} more" : shown;
-    }
+    private static bool IsActiveEngine(Node node) =>
+        node.IsEngine() && node.Spec?.Availability is null or NodeSpec.Types.Availability.Active;
 }

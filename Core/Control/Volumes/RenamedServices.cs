@@ -13,7 +13,7 @@ namespace SwarmOrleans.Control.Volumes;
 /// </summary>
 public static class RenamedServices
 {
-    private const string ShareLabel = $"{NodeCapabilities.SettingLabelPrefix}share-volumes";
+    private const string ShareLabel = $"{SettingLabels.Prefix}share-volumes";
 
     /// <summary>
     /// Refuses a new service that writes a volume where a service does that is no longer in the files.

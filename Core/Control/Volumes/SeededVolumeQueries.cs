@@ -11,7 +11,6 @@ public static class SeededVolumeQueries
     /// <exception cref="UseCaseException">The request is invalid, or a copy cannot be reached now.</exception>
     public static IReadOnlyList<string> NodesOf(StoreView view, string volume, int pathCount)
     {
-        ArgumentNullException.ThrowIfNull(view);
         if (!LocalMounts.IsVolumeName(volume))
         {
             throw UseCaseException.Invalid("volume: must be the name of a volume");
@@ -37,9 +36,11 @@ public static class SeededVolumeQueries
         foreach (var id in ids)
         {
             var node = view.Find<Node>(id);
-            if (!NodeCapabilities.Reseeding.IsSupportedBy(node))
+            if (!node.RunsSwarmd())
             {
-                var problem = node is null ? "was removed" : "needs a newer swarmd for this";
+                var problem = node is null
+                    ? "was removed"
+                    : "is a stock Docker engine, which gives no access to its volumes";
                 throw UseCaseException.Precondition($"node {node?.Description?.Hostname ?? id} {problem}");
             }
         }
@@ -50,7 +51,6 @@ public static class SeededVolumeQueries
     /// <summary>The files of the seed that a service has for the volume; null if none has a readable one.</summary>
     public static SeededFiles? SeedOf(StoreView view, string volume)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var seed = new ShippedArchive(IsSeed: true, volume);
         var parts = view.All<Service>()
             .Select(service => service.Spec.Task?.Container)

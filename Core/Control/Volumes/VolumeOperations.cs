@@ -19,7 +19,6 @@ public sealed class VolumeOperations(ISwarmStore store, IVolumeAgents agents, IV
     /// <exception cref="UseCaseException">It is refused.</exception>
     public async Task<VolumeOperation> CheckAsync(Type type, LocalVolumeRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         var operation = PlanOf(type, request, await store.ViewAsync(cancellationToken));
         await AskAgentsAsync(operation, type == Type.Backup && request.Live, 0, cancellationToken);
         return operation;
@@ -46,7 +45,7 @@ public sealed class VolumeOperations(ISwarmStore store, IVolumeAgents agents, IV
             }
 
             (operation.Id, operation.TotalBytes) = (id, approved.TotalBytes);
-            operation.StartVersion = CopyIdentities.AreEnabled(view) ? view.Version + 1 : 0;
+            operation.StartVersion = view.Version + 1;
             var transaction = new StoreTransaction().Create(operation);
             StoreKeys.VolumeLocks(operation).ToList().ForEach(key => transaction.RequireKeyFree(ObjectKind.VolumeOperation, key));
             foreach (var claim in OperationWrites.SourceClaims(view, operation))
@@ -130,7 +129,7 @@ public sealed class VolumeOperations(ISwarmStore store, IVolumeAgents agents, IV
     /// <summary>A move for each group of a node's claimed volumes, to the least loaded node that passes every check.</summary>
     public async Task<PlanVolumeMovesResponse> PlanMovesAsync(string nodeId, CancellationToken cancellationToken)
     {
-        var view = OperationPlans.RequireEnabled(await store.ViewAsync(cancellationToken));
+        var view = await store.ViewAsync(cancellationToken);
         if (nodeId.Length == 0)
         {
             throw UseCaseException.Invalid("node_id is required");

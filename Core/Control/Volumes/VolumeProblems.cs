@@ -12,7 +12,6 @@ public static class VolumeProblems
     /// <summary>Assesses a volume on all nodes.</summary>
     public static Assessment Of(StoreView view, IVolumeBackups backups, string volume, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var assessment = new Assessment();
         var judge = new CopyJudge(view);
         var claims = view.LocalVolumes.ClaimsOf(volume).Where(view.IsLive);

@@ -143,7 +143,7 @@ internal sealed class VolumeRemedies(StoreView view, IVolumeBackups backups, IRe
     }
 
     private static bool HasAgent(Node? node) =>
-        NodeCapabilities.LocalVolumes.IsSupportedBy(node) && !node!.Description.RunsProcesses();
+        node.RunsSwarmd() && !node!.Description.RunsProcesses();
 
     private IEnumerable<Remedy> Restore(string? targetId)
     {
@@ -154,7 +154,7 @@ internal sealed class VolumeRemedies(StoreView view, IVolumeBackups backups, IRe
         }
 
         var loss = $"what was written since {snapshots.Min(snapshot => snapshot.Time.ToDateTimeOffset()):u}";
-        var canRestore = NodeCapabilities.OffsiteBackups.IsSupportedBy(view.Find<Node>(targetId ?? ""));
+        var canRestore = view.Find<Node>(targetId ?? "").RunsSwarmd();
         if (targetId is null || !canRestore || !view.IsConnected(targetId))
         {
             yield return Remedy.Manual("let another node run the service, and restore the backup there").Losing(loss);

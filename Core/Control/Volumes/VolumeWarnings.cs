@@ -20,16 +20,9 @@ public static class VolumeWarnings
     /// <summary>Warnings for a created or updated service.</summary>
     public static IReadOnlyList<string> OfService(StoreView view, Service service)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(service);
         if (!LocalMounts.Any(service.Spec.Task) || VolumeDemand.PolicyOf(service.Spec.Task, view.Cluster) == VolumeAffinity.None)
         {
             return [];
-        }
-
-        if (!ClaimWrites.AreEnabled(view))
-        {
-            return ["tasks may be separated from their local volumes until every manager is upgraded"];
         }
 
         var tasks = view.Tasks.OfService(service.Id).Where(t => t.IsWanted() && !t.HasEnded()).ToList();
@@ -96,8 +89,6 @@ public static class VolumeWarnings
     /// <summary>The warnings of the dry run of a node's change, from the trial store before and after it.</summary>
     public static IEnumerable<string> OfPlan(StoreView before, StoreView after, Service service)
     {
-        ArgumentNullException.ThrowIfNull(after);
-        ArgumentNullException.ThrowIfNull(service);
         var left = after.LocalVolumes.ClaimsBy(service.Spec.Annotations.Name).Where(c => c.Warning.Length > 0 && before.Find<VolumeClaim>(c.Id)?.TaskId != c.TaskId);
         var waiting = after.Tasks.OfService(service.Id).Where(VolumeMessages.IsWaiting).Select(t => $"{LocalVolumeQueries.NameOf(t)} is {t.Status.Err}");
         var isPinned = VolumeDemand.PolicyOf(service.Spec.Task, after.Cluster) != VolumeAffinity.None;

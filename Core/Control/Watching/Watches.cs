@@ -15,7 +15,6 @@ public sealed class Watches(ISwarmStore store)
     /// <exception cref="UseCaseException">The request is invalid, or the version to resume from is not known any more, or not yet.</exception>
     public async IAsyncEnumerable<WatchMessage> WatchAsync(WatchRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         var selectors = request.Entries.Select(e => new WatchSelector(e)).ToList();
         var after = request.ResumeFrom?.Index ?? store.Current.Version;
         if (after > store.Current.Version && after > (await store.ViewAsync(cancellationToken)).Version)

@@ -44,12 +44,6 @@ public sealed partial class ServiceRoute
     public bool Covers(string path) => $"{path}/".StartsWith($"{Path}/", StringComparison.OrdinalIgnoreCase);
 }
 
-public sealed partial class IngressSpec
-{
-    /// <summary>It has settings that proxies of earlier releases ignore.</summary>
-    public bool NeedsCurrentProxies => ProxyProtocolFrom.Count > 0 || DefaultSni.Length > 0;
-}
-
 public sealed partial class ConsoleSpec
 {
     /// <summary>The id of the proxy item that redirects to the console. No service has it.</summary>

@@ -22,8 +22,6 @@ public static class ServiceExplainer
     /// <summary>The reasons why the service is not yet as its spec says.</summary>
     public static ServiceExplanation Explain(Service service, ExplainInput input)
     {
-        ArgumentNullException.ThrowIfNull(service);
-        ArgumentNullException.ThrowIfNull(input);
         var tasks = input.TasksOfService(service.Id);
         var work = new Workspace(new ServiceInput
         {

@@ -10,7 +10,6 @@ public static class SpecWarnings
     /// <summary>One sentence each, with the field that it is about first.</summary>
     public static IReadOnlyList<string> Of(ServiceSpec spec)
     {
-        ArgumentNullException.ThrowIfNull(spec);
         string?[] warnings =
         [
             EndlessRestarts(spec.Task?.Restart),

@@ -23,8 +23,6 @@ public static class TaskExplainer
     /// <param name="limit">Maximum number of nodes to show; the counts are of all nodes.</param>
     public static TaskExplanation Explain(SwarmTask task, ExplainInput input, int limit = DefaultNodes)
     {
-        ArgumentNullException.ThrowIfNull(task);
-        ArgumentNullException.ThrowIfNull(input);
         var explanation = new TaskExplanation
         {
             TaskId = task.Id,

@@ -61,8 +61,8 @@ internal sealed class PrefetchStep(Workspace work, UpdateConfig config)
             return default;
         }
 
-        return TaskFacts.IsOpen(node) && NodeCapabilities.ImagePrefetch.IsSupportedBy(node) && !node.Description.RunsProcesses()
-            && Fit.MatchesPlacement(node) && Fit.IsEquipped(node) && work.ManagersPrefetch
+        return TaskFacts.IsOpen(node) && node.RunsSwarmd() && !node.Description.RunsProcesses()
+            && Fit.MatchesPlacement(node) && Fit.IsEquipped(node)
             ? Follow(task, node)
             : default;
     }

@@ -54,7 +54,7 @@ internal static class CrashLoopStep
         }
 
         var next = StartStep.Create(work, work.KeyOf(task), reason);
-        if (work.CarriesBackoff() && task.Lifecycle() is { } lifecycle)
+        if (task.Lifecycle() is { } lifecycle)
         {
             next.EarlierFailures = lifecycle.EarlierFailures + lifecycle.ConsecutiveFailures;
         }

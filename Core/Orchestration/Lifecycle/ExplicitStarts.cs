@@ -5,7 +5,7 @@ namespace SwarmOrleans.Orchestration.Lifecycle;
 /// <summary>A service with an explicit start has no replica. Each of its runs is a one-off task. Pure.</summary>
 public static class ExplicitStarts
 {
-    public const string Label = NodeCapabilities.SettingLabelPrefix + "explicit-start";
+    public const string Label = SettingLabels.Prefix + "explicit-start";
 
     public static bool HasLabel(ServiceSpec spec) => spec.Annotations?.Labels.GetValueOrDefault(Label) == "true";
 

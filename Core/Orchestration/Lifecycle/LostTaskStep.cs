@@ -27,7 +27,7 @@ internal static class LostTaskStep
     public static void StopOrMark(Workspace work, SwarmTask task, string reason)
     {
         var isOnNode = task.Observed() is >= TaskState.Assigned and <= TaskState.Running;
-        var isLost = isOnNode && work.NodeOf(task) is not null && work.IsLost(task) && work.KeepsLostTasks;
+        var isLost = isOnNode && work.NodeOf(task) is not null && work.IsLost(task);
         if (isLost && !task.Lost)
         {
             work.NoteStop(task, reason);

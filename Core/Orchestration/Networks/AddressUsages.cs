@@ -14,8 +14,6 @@ public static class AddressUsages
     /// <summary>The same from the addresses that are held, among them all of this network.</summary>
     public static AddressUsage? Count(Network network, IEnumerable<HeldAddress> inUse)
     {
-        ArgumentNullException.ThrowIfNull(network);
-        ArgumentNullException.ThrowIfNull(inUse);
         if (NetworkAddresses.Of(network) is not { } addresses)
         {
             return null;

@@ -28,7 +28,6 @@ public sealed partial class Allocator
     /// <summary>Releases the resources of an uncommitted decision and requeues its object.</summary>
     public void Undo(Allocation allocation)
     {
-        ArgumentNullException.ThrowIfNull(allocation);
         var id = allocation.Item.Id;
         foreach (var address in allocation.Taken)
         {

@@ -11,7 +11,6 @@ public readonly record struct HostSubnet(uint Address, Subnet Subnet)
     /// <summary>Parses texts such as 10.0.0.11/24, and skips all others.</summary>
     public static IEnumerable<HostSubnet> Parse(IEnumerable<string> addresses)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         foreach (var text in addresses)
         {
             if (Subnet.TryParse(text) is { } subnet && Subnet.TryParseAddress(text) is { } address)

@@ -32,7 +32,6 @@ public sealed class NetworkAllocator
     /// <summary>Registers a stored network's resources. Returns false if it is unallocated or already registered.</summary>
     public bool Restore(Network network)
     {
-        ArgumentNullException.ThrowIfNull(network);
         if (!network.IsAllocated() || IsKnown(network.Id))
         {
             return false;
@@ -55,7 +54,6 @@ public sealed class NetworkAllocator
     /// <exception cref="InvalidOperationException">The network is already allocated.</exception>
     public NetworkAllocation Allocate(Network network)
     {
-        ArgumentNullException.ThrowIfNull(network);
         if (IsKnown(network.Id))
         {
             throw new InvalidOperationException($"network {network.Id} is allocated already");

@@ -24,7 +24,6 @@ public sealed class PortCursor
     /// </summary>
     public static PortCursor SpreadBy(string id, PortRange range)
     {
-        ArgumentNullException.ThrowIfNull(id);
         return new PortCursor(range.First + (id.Aggregate(0u, (hash, c) => (hash * 31) + c) % (range.Last - range.First + 1)));
     }
 

@@ -38,7 +38,6 @@ public readonly record struct PortRange
     /// <param name="isTaken">Tests whether a port is in use.</param>
     public uint? NextFree(uint last, Func<uint, bool> isTaken)
     {
-        ArgumentNullException.ThrowIfNull(isTaken);
         var count = Last - First + 1;
         var offset = Contains(last) ? last - First + 1 : 0;
         for (var i = 0u; i < count; i++)

@@ -16,8 +16,6 @@ public static class ConstraintEnforcer
     public static IReadOnlyList<SwarmTask> FindViolations(
         Node node, IEnumerable<SwarmTask> tasks, Func<string, Service?> findService, Node? before = null)
     {
-        ArgumentNullException.ThrowIfNull(node);
-        ArgumentNullException.ThrowIfNull(findService);
         if ((node.Spec?.Availability ?? NodeSpec.Types.Availability.Active) != NodeSpec.Types.Availability.Active)
         {
             return [];

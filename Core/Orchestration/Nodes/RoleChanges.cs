@@ -12,7 +12,6 @@ public static class RoleChanges
     /// <param name="members">How many members there are.</param>
     public static RoleStep Next(Node node, bool isMember, bool isLeader, int members)
     {
-        ArgumentNullException.ThrowIfNull(node);
         if (node.Spec.DesiredRole == NodeRole.Manager)
         {
             return node.Role == NodeRole.Manager ? RoleStep.None : RoleStep.Promote;

@@ -8,7 +8,6 @@ public static class AnonymousMounts
     /// <summary>The targets of its anonymous mounts, and the volumes of its image that no mount covers.</summary>
     public static IEnumerable<string> PathsOf(SwarmTask task)
     {
-        ArgumentNullException.ThrowIfNull(task);
         return (task.Spec.Container?.Mounts ?? [])
             .Where(mount => mount is { Type: Mount.Types.Type.Volume, Source.Length: 0, Readonly: false })
             .Select(mount => mount.Target)

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Orchestration.Objects;
 /// <summary>The label of a readiness check, such as <c>8080/health 8081 migrates</c>. Pure.</summary>
 internal static class ReadinessLabel
 {
-    public const string Key = NodeCapabilities.SettingLabelPrefix + "ready";
+    public const string Key = SettingLabels.Prefix + "ready";
 
     public const string Rule = "must be one or more of PORT[/PATH], at most one accepts=PORT, and optionally "
         + "\"migrates\", separated by spaces and in at most 2048 ASCII characters";

@@ -7,10 +7,10 @@ namespace SwarmOrleans.Orchestration.Objects;
 public static class RequestVerdicts
 {
     /// <summary>With the value false, requests decide none of the service's releases.</summary>
-    public const string Label = NodeCapabilities.SettingLabelPrefix + "judge-requests";
+    public const string Label = SettingLabels.Prefix + "judge-requests";
 
     /// <summary>With the value false, no old task waits for the verdict, and no visitor is diverted.</summary>
-    public const string StandbyLabel = NodeCapabilities.SettingLabelPrefix + "standby";
+    public const string StandbyLabel = SettingLabels.Prefix + "standby";
 
     /// <summary>The verdict on the tasks of the service's spec; null if they are not judged.</summary>
     public static RequestVerdict? Of(Service? service) =>
@@ -27,7 +27,6 @@ public static class RequestVerdicts
     /// <summary>For the user who waits while its pages fail.</summary>
     public static string DescribeWait(RequestVerdict verdict)
     {
-        ArgumentNullException.ThrowIfNull(verdict);
         if (verdict.IsInMaintenance)
         {
             return $"{verdict.Reason}; waiting for visitors: end the maintenance, or allow your address and visit them";

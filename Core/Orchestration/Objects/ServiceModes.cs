@@ -27,7 +27,6 @@ public static class ServiceModes
     /// <summary>Which run of a job is wanted; 0 before the first update, and for services that are no jobs (JOB-2).</summary>
     public static ulong Iteration(this Service service)
     {
-        ArgumentNullException.ThrowIfNull(service);
         return service.JobStatus?.JobIteration?.Index ?? 0;
     }
 
@@ -37,8 +36,6 @@ public static class ServiceModes
     /// </summary>
     public static bool NeedsNewIteration(ServiceSpec old, ServiceSpec now)
     {
-        ArgumentNullException.ThrowIfNull(old);
-        ArgumentNullException.ThrowIfNull(now);
         return !NormalSpec.Equal(old.Task, now.Task);
     }
 

@@ -53,7 +53,6 @@ public static class ServicePorts
     /// <summary>The endpoint that is copied to the service's tasks (ALO-7): its spec and allocated ports.</summary>
     public static Endpoint? EndpointForTasks(Service service)
     {
-        ArgumentNullException.ThrowIfNull(service);
         if (service.Spec.Endpoint is not { } spec)
         {
             return null;

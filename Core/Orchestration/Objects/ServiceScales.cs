@@ -25,7 +25,6 @@ public static class ServiceScales
     /// <summary>The nearest number of replicas that the policy allows.</summary>
     public static ulong Clamp(this AutoscalePolicy policy, ulong replicas)
     {
-        ArgumentNullException.ThrowIfNull(policy);
         return Math.Clamp(replicas, Math.Max(1, policy.MinReplicas), policy.MaxReplicas);
     }
 }

@@ -14,7 +14,6 @@ public static class TaskEnds
     /// <param name="error">Why; null leaves what the agent said last.</param>
     public static SwarmTask EndedAs(this SwarmTask task, TaskState state, DateTimeOffset now, string? message = null, string? error = null)
     {
-        ArgumentNullException.ThrowIfNull(task);
         var ended = task.Clone();
         End(ended, state, Timestamp.FromDateTimeOffset(now));
         ended.Status.Message = message ?? ended.Status.Message;

@@ -11,14 +11,12 @@ public static class GenericResources
     /// <summary>Kind of an entry; empty when it is neither discrete nor named.</summary>
     public static string KindOf(GenericResource resource)
     {
-        ArgumentNullException.ThrowIfNull(resource);
         return resource.DiscreteResourceSpec?.Kind ?? resource.NamedResourceSpec?.Kind ?? "";
     }
 
     /// <summary>How much of a kind there is.</summary>
     public static long Amount(IReadOnlyList<GenericResource> free, string kind)
     {
-        ArgumentNullException.ThrowIfNull(free);
         var values = 0;
         foreach (var resource in free)
         {
@@ -41,8 +39,6 @@ public static class GenericResources
     /// <summary>True when the wanted amount or value is free (GEN-2).</summary>
     public static bool HasEnough(IReadOnlyList<GenericResource> free, GenericResource wanted)
     {
-        ArgumentNullException.ThrowIfNull(free);
-        ArgumentNullException.ThrowIfNull(wanted);
         return wanted.DiscreteResourceSpec is { } discrete
             ? free.Any(r => KindOf(r) == discrete.Kind) && Amount(free, discrete.Kind) >= discrete.Value
             : free.Contains(wanted);
@@ -51,8 +47,6 @@ public static class GenericResources
     /// <summary>Takes what is wanted out of <paramref name="free"/>; null, with nothing taken, when some of it is not there (GEN-3).</summary>
     public static IReadOnlyList<GenericResource>? Claim(IList<GenericResource> free, IReadOnlyCollection<GenericResource> wanted)
     {
-        ArgumentNullException.ThrowIfNull(free);
-        ArgumentNullException.ThrowIfNull(wanted);
         var rest = free.ToList();
         var claimed = new List<GenericResource>();
 
@@ -76,8 +70,6 @@ public static class GenericResources
     /// <summary>Takes exactly these out of <paramref name="free"/>; what is not there is skipped.</summary>
     public static void Consume(IList<GenericResource> free, IReadOnlyCollection<GenericResource> taken)
     {
-        ArgumentNullException.ThrowIfNull(free);
-        ArgumentNullException.ThrowIfNull(taken);
         foreach (var item in taken)
         {
             var at = IndexOf(free, item);
@@ -108,8 +100,6 @@ public static class GenericResources
     /// <summary>Adds amounts to their kinds and appends values; duplicates are possible.</summary>
     public static void Add(IList<GenericResource> free, IReadOnlyCollection<GenericResource> returned)
     {
-        ArgumentNullException.ThrowIfNull(free);
-        ArgumentNullException.ThrowIfNull(returned);
         foreach (var item in returned)
         {
             if (item.DiscreteResourceSpec is { } discrete && IndexOf(free, item) is var at and >= 0)
@@ -128,8 +118,6 @@ public static class GenericResources
     /// </summary>
     public static void Sanitize(IList<GenericResource> free, IReadOnlyList<GenericResource> described)
     {
-        ArgumentNullException.ThrowIfNull(free);
-        ArgumentNullException.ThrowIfNull(described);
         var clean = new List<GenericResource>(free.Count);
         var reset = new HashSet<string>();
         foreach (var item in free)
@@ -159,8 +147,6 @@ public static class GenericResources
     /// <summary>True when <paramref name="offered"/> still has what a task was assigned (GEN-5).</summary>
     public static bool Offers(IReadOnlyList<GenericResource> offered, GenericResource assigned)
     {
-        ArgumentNullException.ThrowIfNull(offered);
-        ArgumentNullException.ThrowIfNull(assigned);
         return assigned.DiscreteResourceSpec is { } discrete
             ? offered.FirstOrDefault(r => KindOf(r) == discrete.Kind)?.DiscreteResourceSpec?.Value >= discrete.Value
             : offered.Contains(assigned);

@@ -131,7 +131,7 @@ internal sealed class PlacementGroup
             ConstraintFilter.For(task),
             PlatformFilter.For(task),
             EngineFilter.For(task.Spec, engines),
-            CapabilityFilter.For(task.Spec, NodeCapabilities.All, task.Endpoint?.Spec),
+            LevelFilter.For(task),
             HostAccessFilter.For(task.Spec),
             HostPorts.Length == 0 ? null : new HostPortFilter(HostPorts),
             MaxReplicasFilter.For(task, Service),
@@ -152,10 +152,12 @@ internal sealed class PlacementGroup
         var placement = task.Spec?.Placement;
         var plugins = StaticFilters.OfType<PluginFilter>().FirstOrDefault()?.Key;
         var engine = StaticFilters.OfType<EngineFilter>().FirstOrDefault()?.Key;
-        var capabilities = StaticFilters.OfType<CapabilityFilter>().FirstOrDefault()?.Key;
+        var level = StaticFilters.OfType<LevelFilter>().FirstOrDefault()?.Key;
         var access = StaticFilters.OfType<HostAccessFilter>().FirstOrDefault()?.Key;
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{string.Join('\n', placement?.Constraints ?? [])}\0{string.Join('\n', placement?.Platforms ?? [])}\0{plugins}\0{engine}\0{capabilities}\0{access}\0{string.Join('\n', Descriptors)}");
+            $"{string.Join('\n', placement?.Constraints ?? [])}\0"
+            + $"{string.Join('\n', placement?.Platforms ?? [])}\0"
+            + $"{plugins}\0{engine}\0{level}\0{access}\0{string.Join('\n', Descriptors)}");
     }
 }

@@ -12,7 +12,6 @@ public static class VolumeTopology
     /// <param name="accessible">From where the volume can be reached.</param>
     public static bool Includes(Topology? node, IReadOnlyCollection<Topology> accessible)
     {
-        ArgumentNullException.ThrowIfNull(accessible);
         return node is null || node.Segments.Count == 0 || accessible.Count == 0
             || accessible.Any(t => t.Segments.All(s => node.Segments.TryGetValue(s.Key, out var value) && value == s.Value));
     }

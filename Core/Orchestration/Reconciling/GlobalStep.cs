@@ -67,10 +67,16 @@ internal static class GlobalStep
     }
 
     // A node that is paused (GLO-6), or has lost a plugin, keeps what runs on it, but gets nothing in its place: what waits for it would hold up an update.
+    // A node that awaits its upgrade also keeps a task that is out of date.
     private static bool IsOver(Workspace work, SwarmTask task, Node node, NodeFit fit)
     {
         var isEquipped = fit.IsEquipped(node);
         var isOnNode = task.Observed() is >= TaskState.Assigned and <= TaskState.Running;
-        return isOnNode ? !isEquipped && work.IsDirty(task) : !isEquipped || !TaskFacts.IsOpen(node);
+        if (isOnNode)
+        {
+            return !isEquipped && work.IsDirty(task) && !fit.AwaitsUpgrade(node);
+        }
+
+        return !isEquipped || !TaskFacts.IsOpen(node);
     }
 }

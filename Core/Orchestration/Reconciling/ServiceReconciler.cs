@@ -19,7 +19,6 @@ public static class ServiceReconciler
     /// <summary>The next step towards what the service's spec says.</summary>
     public static ServiceDecision Reconcile(ServiceInput input)
     {
-        ArgumentNullException.ThrowIfNull(input);
         var work = new Workspace(input);
         StandbyStep.Run(work);
         if (input.Service is null or { PendingDelete: true })

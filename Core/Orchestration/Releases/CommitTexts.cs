@@ -10,7 +10,6 @@ public static class CommitTexts
     /// <summary>The release's commit, and the images that were not built from it.</summary>
     public static string Of(Release release)
     {
-        ArgumentNullException.ThrowIfNull(release);
         var prefix = $"{release.Stack}_";
         var others = release.ImageCommits.Where(image => image.Value != release.GitCommit)
             .OrderBy(image => image.Key, StringComparer.Ordinal)
@@ -41,7 +40,6 @@ public static class CommitTexts
     /// <summary>The start of the hash, and whatever follows the hash.</summary>
     public static string Abbreviate(string commit)
     {
-        ArgumentNullException.ThrowIfNull(commit);
         var digits = commit.TakeWhile(char.IsAsciiHexDigit).Count();
         return digits > Length ? commit[..Length] + commit[digits..] : commit;
     }

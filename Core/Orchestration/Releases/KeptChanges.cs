@@ -10,7 +10,6 @@ public static class KeptChanges
     /// <summary>", except for" and the services whose change has stayed; empty without any, or a rollback.</summary>
     public static string ClauseOf(Release release)
     {
-        ArgumentNullException.ThrowIfNull(release);
         var kept = release.Services.Where(entry => entry is { Outcome: Outcome.Succeeded, Change: not Change.None });
         var names = string.Join(", ", kept.Select(entry => entry.Name));
         return release.Outcome == Outcome.RolledBack && names.Length > 0 ? $", except for {names}" : "";

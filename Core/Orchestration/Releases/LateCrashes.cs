@@ -32,7 +32,6 @@ public static class LateCrashes
     /// <summary>Whether crashes can still change its outcome.</summary>
     public static bool AreWatched(Release release, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(release);
         return release is { Outcome: Outcome.Succeeded, EndedAt: not null }
             && (now < SuccessOf(release) + Window || release.Services.Any(entry => entry.CrashedAt is not null));
     }

@@ -32,17 +32,6 @@ internal static class BackendRoles
         return hasFailed ? Role.Failed : Role.Ordinary;
     }
 
-    /// <summary>The managers have found that the new tasks fail. Older proxies cannot find that out.</summary>
-    public static bool IsDiverted(Service service) =>
-        RequestVerdicts.NewTasksFail(service)
-        && service is { RequestVerdict.Diverts: true, Canary: null }
-        && Standbys.ActsOnFailure(service);
-
-    /// <summary>It may have tasks whose version has failed.</summary>
-    public static bool MayHaveFailedTasks(Service service) =>
-        (IsRolledBack(service) && service.UpdateStatus?.State == UpdateStatus.Types.UpdateState.RollbackStarted)
-        || service.RequestVerdict is { FailedVersions.Count: > 0 };
-
     private static bool IsRolledBack(Service service) =>
         service.RequestVerdict is { Diverts: true, State: State.Failing or State.Failed } verdict
         && verdict.SpecVersion > service.SpecVersion?.Index;

@@ -14,9 +14,6 @@ public sealed partial class Scheduler
     private readonly Dictionary<PlacementGroup, Blockage> _unplaceable = [];
     private Cluster? _cluster;
 
-    /// <summary>False while a manager cannot store claims. Volumes then do not affect placement.</summary>
-    public bool WritesClaims { get; set; } = true;
-
     /// <summary>A volume claim, copy or operation, or a service, has changed.</summary>
     public void SetVolumeRow(IStoreObject? old, IStoreObject? now)
     {
@@ -102,7 +99,7 @@ public sealed partial class Scheduler
     private PlacementDecision? PlaceWithVolumes(SwarmTask task, ref TaskEntry entry, List<PlacementDecision> decisions)
     {
         var (group, nodes) = (entry.Group, new Eligibility(_nodesById, entry.Group));
-        var demand = WritesClaims ? VolumeDemand.Of(task, _cluster) : new VolumeDemand(task, VolumeAffinity.None, []);
+        var demand = VolumeDemand.Of(task, _cluster);
         var affinity = AffinityRules.Decide(demand, _claims, nodes);
         if (affinity.WaitReason is { } reason)
         {

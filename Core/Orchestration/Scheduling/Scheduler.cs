@@ -55,7 +55,6 @@ public sealed partial class Scheduler
     /// <summary>A decision was not committed: the task is decided on again.</summary>
     public void Undo(PlacementDecision decision)
     {
-        ArgumentNullException.ThrowIfNull(decision);
         var task = decision.Task;
         UndoClaims(decision);
         ref var entry = ref CollectionsMarshal.GetValueRefOrNullRef(_tasks, task.Id);

@@ -15,7 +15,7 @@ internal sealed class NodeFit
     private readonly PlatformSet _platforms;
     private readonly PluginFilter? _plugins;
     private readonly EngineFilter? _engine;
-    private readonly CapabilityFilter? _capabilities;
+    private readonly LevelFilter? _level;
     private readonly HostAccessFilter? _access;
 
     public NodeFit(Workspace work)
@@ -25,7 +25,7 @@ internal sealed class NodeFit
         _platforms = PlatformSet.Of(spec.Task);
         _plugins = PluginFilter.For(spec.Task, spec.Endpoint, spec.Networks().Select(n => work.FindNetwork(n.Target)?.DriverName()));
         _engine = EngineFilter.For(spec.Task, new EngineCensus(() => work.Nodes));
-        _capabilities = CapabilityFilter.For(spec.Task, NodeCapabilities.All, spec.Endpoint);
+        _level = LevelFilter.For(spec);
         _access = HostAccessFilter.For(spec.Task);
     }
 
@@ -34,8 +34,11 @@ internal sealed class NodeFit
 
     public bool MatchesConstraints(Node node) => _constraints.Matches(node);
 
-    /// <summary>The node has the engine, plugins, capabilities and host access that a task needs to begin there.</summary>
+    /// <summary>The node has the engine, plugins, protocol level and host access that a new task needs.</summary>
     public bool IsEquipped(Node node) => CanRunImage(node) && _plugins?.Passes(node) != false && Refusal(node) is null;
+
+    /// <summary>The node's swarmd is of the earlier version, which lacks one of the service's settings.</summary>
+    public bool AwaitsUpgrade(Node node) => _level?.AwaitsUpgrade(node) == true;
 
     /// <summary>The node has an engine for the image, or needs none.</summary>
     public bool CanRunImage(Node node) => _engine?.Passes(node) != false;
@@ -43,5 +46,5 @@ internal sealed class NodeFit
     /// <summary>What it lacks, for the user.</summary>
     public string MissingFeature(Node node) => CanRunImage(node) ? Refusal(node) ?? _plugins!.Describe(node) : _engine!.Describe();
 
-    private string? Refusal(Node node) => _capabilities?.Refusal(node) ?? _access?.Refusal(node);
+    private string? Refusal(Node node) => _level?.Refusal(node) ?? _access?.Refusal(node);
 }

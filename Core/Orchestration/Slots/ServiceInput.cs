@@ -62,15 +62,6 @@ public sealed class ServiceInput
     /// <summary>Whether an operation has locked one of a task's local volumes; null while nothing is locked.</summary>
     public Func<SwarmTask, bool>? UsesLockedVolume { get; init; }
 
-    /// <summary>Whether every manager passes prefetch requests on to agents. Called only while an update changes the image.</summary>
-    public Func<bool> ManagersPrefetch { get; init; } = () => false;
-
-    /// <summary>Whether every manager knows the routes of outdated tasks. Called only for a rollback.</summary>
-    public Func<bool> KeepsEarlierRoutes { get; init; } = () => true;
-
-    /// <summary>Whether every manager knows lost tasks. Called only for a task on a DOWN node.</summary>
-    public Func<bool> KeepsLostTasks { get; init; } = () => true;
-
     /// <summary>
     /// Whether an operator has given a task's slot its data on another node. Called only for lost tasks.
     /// </summary>
@@ -87,7 +78,4 @@ public sealed class ServiceInput
 
     /// <summary>Ids for new tasks.</summary>
     public required IIdSource Ids { get; init; }
-
-    /// <summary>Whether every manager keeps the earlier failures of a task.</summary>
-    public Func<bool> CarriesBackoff { get; init; } = () => true;
 }

@@ -29,8 +29,6 @@ internal sealed class Workspace
     private Service? _beforePreviousSpec;
     private DirtyCheck? _dirty;
     private Service? _stable;
-    private bool? _managersPrefetch;
-    private bool? _keepsLostTasks;
 
     public Workspace(ServiceInput input)
     {
@@ -66,10 +64,6 @@ internal sealed class Workspace
     public ServiceProgress Progress { get; }
 
     public DecisionNotes Notes { get; } = new();
-
-    public Func<bool> CarriesBackoff => _input.CarriesBackoff;
-
-    public Func<bool> KeepsEarlierRoutes => _input.KeepsEarlierRoutes;
 
     public bool HasStoredProgress => _input.Progress is not null;
 
@@ -126,10 +120,6 @@ internal sealed class Workspace
     public Func<string, IEnumerable<IStoreObject>> VolumeRows => _input.VolumeRows;
 
     public IEnumerable<Volume> ClusterVolumes => _input.AllVolumes();
-
-    public bool ManagersPrefetch => _managersPrefetch ??= _input.ManagersPrefetch();
-
-    public bool KeepsLostTasks => _keepsLostTasks ??= _input.KeepsLostTasks();
 
     public Func<SwarmTask, bool> HasLostItsClaim => _input.HasLostItsClaim;
 

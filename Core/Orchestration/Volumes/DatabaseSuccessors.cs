@@ -22,6 +22,6 @@ internal static class DatabaseSuccessors
             || ImageReference.TryParse(container.Image)?.IsPinned != true
             || !running.Mounts.Equals(container.Mounts)
             || DatabaseSpecs.DataOf(running, postgres) != DatabaseSpecs.DataOf(container, postgres);
-        return isServer && mayDiffer && NodeCapabilities.DatabaseUpgrades.IsSupportedBy(work.NodeOf(task));
+        return isServer && mayDiffer && work.NodeOf(task).RunsSwarmd();
     }
 }

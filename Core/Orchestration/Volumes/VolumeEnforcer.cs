@@ -11,7 +11,6 @@ public static class VolumeEnforcer
     /// <param name="tasks">Tasks that may be attached to it.</param>
     public static IEnumerable<SwarmTask> FindViolations(Volume volume, IEnumerable<SwarmTask> tasks)
     {
-        ArgumentNullException.ThrowIfNull(volume);
         return IsDrained(volume)
             ? tasks.Where(t => t.IsWanted() && t.Observed() < TaskState.Complete && t.Volumes.Any(v => v.Id == volume.Id))
             : [];
@@ -20,7 +19,6 @@ public static class VolumeEnforcer
     /// <summary>True when the operator wants nothing to use it.</summary>
     public static bool IsDrained(Volume volume)
     {
-        ArgumentNullException.ThrowIfNull(volume);
         return volume.Spec?.Availability == VolumeSpec.Types.VolumeAvailability.Drain;
     }
 }

@@ -46,21 +46,6 @@ internal sealed class GroupClient(Func<string, CallInvoker> peers)
         }
     }
 
-    /// <summary>False when the manager says that it does not read entries in parts; true also when it says nothing within <paramref name="timeout"/>.</summary>
-    public async Task<bool> ReadsPartsAsync(string address, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + timeout;
-        try
-        {
-            return (await CallAsync(
-                address, c => c.GetLeaderAsync(new GetLeaderRequest(), deadline: deadline, cancellationToken: cancellationToken))).ReadsParts;
-        }
-        catch (NotLeaderException)
-        {
-            return true;
-        }
-    }
-
     /// <summary>Who leads, as that manager knows it, and what it has applied.</summary>
     public Task<GetLeaderResponse> GetLeaderAsync(string address, CancellationToken cancellationToken) =>
         CallAsync(address, c => c.GetLeaderAsync(new GetLeaderRequest(), Options(cancellationToken)));

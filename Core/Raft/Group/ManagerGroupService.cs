@@ -84,6 +84,8 @@ public sealed class ManagerGroupService(RaftLog log, ILogConsumer consumer, Keyr
             IsLeader = leadership.IsLeader,
             AppliedIndex = log.LastAppliedIndex,
             Members = { log.Members.Select(m => m.Address) },
+
+            // A leader of 0.6.0 asks before it sends a long entry in parts.
             ReadsParts = true,
             Place = request.NodeId.Length > 0 ? placeOf(request.NodeId) : 0,
         };

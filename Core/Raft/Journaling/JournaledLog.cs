@@ -64,9 +64,6 @@ internal sealed class JournaledLog : WriteAheadLog, IPersistentState, IAuditTrai
         }
     }
 
-    /// <summary>True while every member reads entries in parts. A long one goes out whole otherwise.</summary>
-    public bool SplitsEntries { get; set; } = true;
-
     /// <summary>Called when a member has taken in a part of what it lacks: it waits for the next one.</summary>
     public Action Continue { get; set; } = () => { };
 
@@ -165,7 +162,7 @@ internal sealed class JournaledLog : WriteAheadLog, IPersistentState, IAuditTrai
         {
             var whole = await JournalEntry.CopyAsync(entry, _entries.LastIndex + 1, token).ConfigureAwait(false);
             (index, ticket) = (0, 0);
-            foreach (var part in SplitsEntries ? EntryParts.Split(whole) : [whole])
+            foreach (var part in EntryParts.Split(whole))
             {
                 (index, ticket) = (part.Index, Add(part));
             }

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
-using SwarmOrleans.Utilities.Sockets;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Raft.Transport;
 
@@ -18,7 +18,7 @@ public sealed class RaftConnector(EndPoint own, Func<EndPoint, SslClientAuthenti
     /// <inheritdoc />
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
-        var socket = await TcpConnector.ConnectAsync(Resolve(endpoint), cancellationToken);
+        var socket = await ParallelConnect.ConnectAsync(Resolve(endpoint), cancellationToken);
         try
         {
             var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));

@@ -14,7 +14,6 @@ public static class RaftHandshake
     /// <summary>Writes it: a byte with the length, then host:port.</summary>
     public static async Task WriteAsync(PipeWriter output, string address, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(output);
         var text = Encoding.ASCII.GetBytes(address);
         await output.WriteAsync((byte[])[checked((byte)text.Length), .. text], cancellationToken);
     }
@@ -23,7 +22,6 @@ public static class RaftHandshake
     /// <returns>host:port; null when the other end says nothing in time or goes away.</returns>
     public static async Task<string?> ReadAsync(PipeReader input, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(input);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(HandshakeTimeout);
         try

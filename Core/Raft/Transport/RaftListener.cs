@@ -31,7 +31,6 @@ public sealed class RaftListener(EndPoint endPoint) : IConnectionListenerFactory
     /// <summary>Serves a connection from the member at <paramref name="address"/> until it ends.</summary>
     public async Task HandleAsync(ConnectionContext connection, string address = "")
     {
-        ArgumentNullException.ThrowIfNull(connection);
         var owned = new OwnedConnection(connection);
         connection.Features.Set(owned);
 

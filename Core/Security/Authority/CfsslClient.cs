@@ -8,7 +8,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Security;
 
@@ -25,7 +24,6 @@ public sealed partial class CfsslClient(SecurityConfig security, TimeProvider ti
     /// <inheritdoc />
     public Task<byte[]> SignAsync(IReadOnlyList<string> urls, byte[] rootPem, byte[] csrPem, PeerIdentity subject, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(subject);
         var role = NodeRoleNames.Of(subject.Role);
         string[] hosts = subject.Role == NodeRole.Manager ? [role, subject.NodeId, NodeRoleNames.CertificateAuthority] : [role, subject.NodeId];
         return AskAsync(
@@ -43,7 +41,6 @@ public sealed partial class CfsslClient(SecurityConfig security, TimeProvider ti
     /// <inheritdoc />
     public Task<byte[]> CrossSignAsync(IReadOnlyList<string> urls, byte[] rootPem, RootCa newRoot, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(newRoot);
         return AskAsync(
             urls,
             rootPem,
@@ -70,7 +67,7 @@ public sealed partial class CfsslClient(SecurityConfig security, TimeProvider ti
         try
         {
             var server = new DnsEndPoint(uri.Host, uri.IsDefaultPort ? DefaultPort : uri.Port);
-            using var socket = await TcpConnector.ConnectAsync(server, ending.Token);
+            using var socket = await ParallelConnect.ConnectAsync(server, ending.Token);
             await using var tls = new SslStream(new NetworkStream(socket));
             var options = Options(rootPem);
             options.TargetHost = uri.Host;
@@ -91,7 +88,7 @@ public sealed partial class CfsslClient(SecurityConfig security, TimeProvider ti
         {
             SslOptions = Options(rootPem),
             UseProxy = false,
-            ConnectCallback = TcpConnector.ConnectCallback,
+            ConnectCallback = ParallelConnect.ConnectCallback,
         };
         using var client = new HttpClient(handler)
         {

@@ -36,7 +36,6 @@ public sealed class NodeAuthority
     /// <exception cref="CryptographicException">The stored CA is invalid.</exception>
     public static NodeAuthority Of(Cluster cluster)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         var root = cluster.RootCa;
         var (certificate, key, intermediates) = root.RootRotation is { } rotation
             ? (rotation.CaCert, rotation.CaKey, rotation.CrossSignedCaCert)

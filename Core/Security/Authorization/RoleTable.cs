@@ -82,7 +82,6 @@ public static class RoleTable
     /// <param name="method">Full name as gRPC spells it: <c>/package.Service/Method</c>.</param>
     public static Callers Of(string method)
     {
-        ArgumentNullException.ThrowIfNull(method);
         var rules = Rules.GetAlternateLookup<ReadOnlySpan<char>>();
         var name = method.AsSpan().TrimStart('/');
         if (rules.TryGetValue(name, out var callers))

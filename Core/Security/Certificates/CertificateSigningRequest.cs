@@ -34,7 +34,6 @@ public sealed record CertificateSigningRequest(byte[] CsrPem, string KeyPem)
     /// <exception cref="CryptographicException">It cannot be decoded, or its signature is wrong.</exception>
     public static PublicKey ReadKey(byte[] csrPem)
     {
-        ArgumentNullException.ThrowIfNull(csrPem);
         var pem = Encoding.ASCII.GetString(csrPem).Replace("NEW CERTIFICATE REQUEST", "CERTIFICATE REQUEST", StringComparison.Ordinal);
         try
         {

@@ -106,7 +106,6 @@ public sealed record PeerIdentity(string NodeId, NodeRole Role, string ClusterId
     /// <summary>Reads the subject; null when it is not a node's.</summary>
     public static PeerIdentity? Of(X509Certificate2 certificate)
     {
-        ArgumentNullException.ThrowIfNull(certificate);
         string? id = null, unit = null, organization = null;
         foreach (var part in certificate.SubjectName.EnumerateRelativeDistinguishedNames(reversed: false))
         {

@@ -17,7 +17,6 @@ public static class StreamDialer
     /// <exception cref="NodeStreamException">The manager is unreachable or not trusted.</exception>
     public static async Task<NodeStream> DialAsync(this SecurityConfig security, string address, StreamHello hello, string peer, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(security);
         using var timeout = new CancellationTokenSource(ConnectTimeout, security.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         IDisposable? owner = null;

@@ -16,7 +16,6 @@ public static class ForeignManager
     /// <exception cref="JoinException">The manager's certificate is not of this cluster.</exception>
     public static void Refuse(Exception failure, string joinAddress, bool hadSession)
     {
-        ArgumentNullException.ThrowIfNull(joinAddress);
         if (joinAddress.Length > 0 && !hadSession && IsUntrusted(failure))
         {
             throw new JoinException(

@@ -30,7 +30,6 @@ public sealed class JoinClient(TimeProvider time)
     public async Task EnsureIdentityAsync(
         StateDirectory state, IReadOnlyList<string> addresses, string token, NodeSpec.Types.Availability availability, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(state);
         var keyFile = new JoinKeyFile(state.Path);
         if (!state.HasIdentity)
         {
@@ -94,7 +93,6 @@ public sealed class JoinClient(TimeProvider time)
         Func<CertificateSigningRequest> requestOf,
         CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         try
         {
             JoinToken.ParseDigest(token);
@@ -160,6 +158,29 @@ public sealed class JoinClient(TimeProvider time)
         }
     }
 
+    // A manager of 0.6.0 or later refuses this call, since the node has no certificate yet. An older one lacks it.
+    private async Task RequireRecentManagerAsync(
+        GrpcChannel channel, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var options = new CallOptions(null, time.GetUtcNow().UtcDateTime + timeout, cancellationToken);
+        try
+        {
+            await new ManagerGroups.ManagerGroupsClient(channel).CompareGroupsAsync(new(), options);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            throw new JoinException(
+                $"the manager at {channel.Target} runs {OldVersions.Daemon}, or is Docker's own; "
+                + "upgrade that swarm or take it over before this machine joins",
+                isFinal: true,
+                e);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
+        {
+            // The manager knows the call.
+        }
+    }
+
     private async Task<JoinResult> TryAsync(
         string address,
         string token,
@@ -175,6 +196,7 @@ public sealed class JoinClient(TimeProvider time)
             throw new RpcException(new Status(StatusCode.Unavailable, "the server is not a manager of the cluster"));
         }
 
+        await RequireRecentManagerAsync(contact.Channel, timeout, cancellationToken);
         var request = requestOf();
         var client = new CertificateClient(
             new OneManager(address, contact.Channel.CreateCallInvoker()), time, new Random(RandomNumberGenerator.GetInt32(int.MaxValue)))

@@ -18,7 +18,6 @@ public static class JoinToken
     /// <summary>A token with a new secret for the cluster with this root CA bundle.</summary>
     public static string Create(byte[] rootBundle)
     {
-        ArgumentNullException.ThrowIfNull(rootBundle);
         return $"SWMTKN-1-{DigestOf(rootBundle)}-{Base36(RandomNumberGenerator.GetBytes(16), SecretLength)}";
     }
 
@@ -26,7 +25,6 @@ public static class JoinToken
     /// <exception cref="FormatException">The token has not the form of a join token; the message names the rule.</exception>
     public static string ParseDigest(string token)
     {
-        ArgumentNullException.ThrowIfNull(token);
         var parts = token.Split('-');
         if (parts[0] != "SWMTKN")
         {

@@ -5,7 +5,6 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Grpc.Net.Client;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Security;
 
@@ -82,7 +81,7 @@ internal sealed class TrustBootstrap : IDisposable
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            var socket = await TcpConnector.ConnectAsync(server, either.Token);
+            var socket = await ParallelConnect.ConnectAsync(server, either.Token);
             ServerIp = TcpDialer.Unmapped(socket.RemoteEndPoint).Address.ToString();
             return new NetworkStream(socket, ownsSocket: true);
         }

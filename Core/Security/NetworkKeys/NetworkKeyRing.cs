@@ -22,7 +22,6 @@ public static class NetworkKeyRing
     /// <summary>The cluster with the keys that it should have now; null when it has them.</summary>
     public static Cluster? Renew(Cluster cluster, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         var isWhole = IsWhole(cluster.NetworkBootstrapKeys);
         if (isWhole && !IsDue(cluster.NetworkKeysRenewedAt, now))
         {

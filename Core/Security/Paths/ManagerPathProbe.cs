@@ -10,7 +10,7 @@ namespace SwarmOrleans.Security;
 /// <param name="Path">host:port that was dialed.</param>
 /// <param name="NodeId">From its certificate.</param>
 /// <param name="Source">This machine's address on that connection.</param>
-/// <param name="Response">Null from a manager of an earlier release, and for a node that was removed.</param>
+/// <param name="Response">Null for a node that was removed.</param>
 public sealed record PathProof(string Path, string NodeId, IPAddress Source, ProbePathResponse? Response);
 
 /// <summary>Finds out which manager answers at an address.</summary>
@@ -23,7 +23,6 @@ public static class ManagerPathProbe
     public static async Task<PathProof?> ProbeAsync(
         this SecurityConfig security, string path, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(security);
         using var timeout = new CancellationTokenSource(ConnectTimeout, security.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
@@ -54,7 +53,7 @@ public static class ManagerPathProbe
                 request, deadline: deadline, cancellationToken: cancellationToken);
             return new PathProof(path, nodeId, source, response);
         }
-        catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented or StatusCode.PermissionDenied)
+        catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
         {
             return new PathProof(path, nodeId, source, null);
         }

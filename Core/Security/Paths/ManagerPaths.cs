@@ -31,7 +31,6 @@ public sealed class ManagerPaths(TimeProvider time)
     /// <summary>The stored paths of a node, and the addresses of managers that an operator has given.</summary>
     public static ManagerPaths Load(StateDirectory state, IEnumerable<string> given, TimeProvider time)
     {
-        ArgumentNullException.ThrowIfNull(state);
         var paths = new ManagerPaths(time) { Join = JoinRecord.Load(state.Path), _file = state.ManagerPathsFile };
         var listed = new ManagersFile(state.ManagersFile).Load();
         var stored = HintFile.Load(state.ManagerPathsFile, HintJson.Strict.KnownManagerArray) ?? [];
@@ -87,7 +86,6 @@ public sealed class ManagerPaths(TimeProvider time)
     /// <summary>Takes the cluster's list of managers. Only those that it lacks are forgotten.</summary>
     public void Update(IReadOnlyCollection<Peer> managers)
     {
-        ArgumentNullException.ThrowIfNull(managers);
         if (managers.Count > 0)
         {
             Change(all => [.. managers.Select(peer => EntryOf(peer, all).ListedAs(peer))]);

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using SwarmOrleans.Utilities.Sockets;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Security;
 
@@ -19,7 +19,7 @@ internal static class TcpDialer
     }
 
     public static async Task<NetworkStream> ConnectAsync(EndPoint server, CancellationToken cancellationToken) =>
-        new(await TcpConnector.ConnectAsync(server, cancellationToken), ownsSocket: true);
+        new(await ParallelConnect.ConnectAsync(server, cancellationToken), ownsSocket: true);
 
     /// <summary>A dual-stack socket reports IPv4 addresses as IPv6 ones.</summary>
     public static IPEndPoint Unmapped(EndPoint? ofSocket)

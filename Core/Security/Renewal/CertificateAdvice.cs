@@ -9,7 +9,6 @@ public static class CertificateAdvice
     /// <summary>Null while the certificate is valid.</summary>
     public static string? For(NodeIdentity identity, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(identity);
         var validity = identity.Validity;
         if (validity.Contains(now))
         {

@@ -31,7 +31,6 @@ public sealed class CertificateClient(IAuthoritySource managers, TimeProvider ti
         bool remoteOnly,
         CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         var link = Pick(remoteOnly);
         try
         {

@@ -68,7 +68,6 @@ public sealed partial class CertificateKeeper(
     /// <summary>Watches a running node, whose clock can jump, until cancelled.</summary>
     public async Task RunAsync(CertificateRenewer renewer, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(renewer);
         while (true)
         {
             await WaitUntilValidAsync(cancellationToken);

@@ -69,7 +69,6 @@ public sealed partial class CertificateRenewer(
     /// <summary>Looks for what the cluster wants of this node: other trusted roots, another role, or another certificate.</summary>
     public void Observe(SessionMessage message)
     {
-        ArgumentNullException.ThrowIfNull(message);
         ObserveRoot(message.RootCA);
         if (message.Node is not { } node)
         {

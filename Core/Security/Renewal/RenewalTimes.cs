@@ -12,7 +12,6 @@ public static class RenewalTimes
     /// <summary>A time after half of the certificate's life and before four fifths of it.</summary>
     public static DateTimeOffset Draw(DateTimeOffset notBefore, DateTimeOffset notAfter, Random random)
     {
-        ArgumentNullException.ThrowIfNull(random);
         var minutes = (int)(notAfter - notBefore).TotalMinutes;
         var (first, last) = (minutes / 2, minutes * 4L / 5);
         return notBefore + TimeSpan.FromMinutes(last > first ? random.NextInt64(first, last) : first);
@@ -21,7 +20,6 @@ public static class RenewalTimes
     /// <summary>Pause after <paramref name="failures"/> attempts that did not bring what was asked for.</summary>
     public static TimeSpan Backoff(int failures, Random random)
     {
-        ArgumentNullException.ThrowIfNull(random);
         return Retries.JitteredAt(failures - 1L, random);
     }
 }

@@ -142,7 +142,6 @@ public sealed partial class StateDirectory : IDisposable
     /// <exception cref="NodeLockedException">It is not the right key.</exception>
     public void Unlock(UnlockKey key)
     {
-        ArgumentNullException.ThrowIfNull(key);
         _keys.Unlock(key);
     }
 

@@ -28,10 +28,11 @@ internal static class StateFormat
     }
 
     /// <summary>Checks the state, and notes that this program writes to it.</summary>
-    /// <exception cref="InvalidDataException">A newer program has written the state.</exception>
+    /// <exception cref="InvalidDataException">A newer program has written the state, or it needs macvlan.</exception>
     public static void Claim(string directory)
     {
         Check(directory);
+        RequireNoMacvlan(directory);
         if (Read(directory) == Current)
         {
             return;
@@ -50,6 +51,16 @@ internal static class StateFormat
 
     /// <summary>Forgets it, with the rest of the state.</summary>
     public static void Erase(string directory) => File.Delete(FileOf(directory));
+
+    // Until a node is converted, this file lists the parent devices of its macvlan networks as "ip -batch" lines.
+    private static void RequireNoMacvlan(string directory)
+    {
+        var devices = Path.Combine(directory, "worker", "network-devices");
+        if (File.Exists(devices) && File.ReadAllText(devices).Contains("link add ", StringComparison.Ordinal))
+        {
+            throw new InvalidDataException($"this node cannot start: {OldVersions.Macvlan}");
+        }
+    }
 
     private static int Read(string directory)
     {

@@ -4,7 +4,6 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Utilities.Retries;
-using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Security;
 
@@ -36,11 +35,10 @@ public sealed class AcmeClient(HttpMessageHandler handler, AcmeSpec spec, AcmeKe
     /// <summary>A handler that trusts the spec's roots, or else the system's.</summary>
     public static HttpMessageHandler HandlerFor(AcmeSpec spec)
     {
-        ArgumentNullException.ThrowIfNull(spec);
         var handler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
-            ConnectCallback = TcpConnector.ConnectCallback,
+            ConnectCallback = ParallelConnect.ConnectCallback,
         };
         if (spec.CaCertificates.Length > 0)
         {

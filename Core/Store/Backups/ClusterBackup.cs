@@ -32,8 +32,6 @@ public static class ClusterBackup
     /// <summary>Writes a backup with a random passphrase, which is stored in the header, encrypted to <paramref name="key"/>.</summary>
     public static Task WriteAsync(StoreView view, BackupKey key, DateTimeOffset now, Stream destination, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(key);
-
         // 256 random bits need no key stretching.
         var passphrase = RandomNumberGenerator.GetHexString(64);
         var header = new BackupHeader { Rounds = 1, EncryptedPassphrase = key.Encrypt(passphrase), KeyFingerprint = key.Fingerprint };
@@ -46,7 +44,6 @@ public static class ClusterBackup
     /// <exception cref="UnauthorizedAccessException">It is another passphrase.</exception>
     public static async Task<(BackupHeader Header, SwarmStore Store)> ReadAsync(Stream source, string passphrase, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(source);
         var (header, length) = await BackupHeaders.ReadAsync(source, cancellationToken);
         var key = KeyOf(header, passphrase);
         if (CheckOf(header, key) != header.Check)
@@ -84,8 +81,6 @@ public static class ClusterBackup
     private static async Task WriteAsync(
         StoreView view, BackupHeader header, string passphrase, DateTimeOffset now, Stream destination, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(destination);
         header.ClusterId = view.Cluster?.Id ?? "";
         header.Version = view.Version;
         header.CreatedAt = Timestamp.FromDateTimeOffset(now);

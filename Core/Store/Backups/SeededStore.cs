@@ -15,7 +15,6 @@ public static class SeededStore
     /// <param name="keyring">Has the data key that the cluster object names; null for a new one.</param>
     public static SwarmStore Create(IReadOnlyCollection<IStoreObject> items, ulong version, Keyring? keyring = null)
     {
-        ArgumentNullException.ThrowIfNull(items);
         var draft = TableSet.Empty.Edit();
         foreach (var item in items.Where(i => i is not SwarmTask))
         {

@@ -60,7 +60,6 @@ public sealed class Keyring
     /// <summary>This keyring with the keys of another one too.</summary>
     public Keyring With(Keyring other)
     {
-        ArgumentNullException.ThrowIfNull(other);
         return new Keyring(_keys.SetItems(other.Keys), CurrentId);
     }
 

@@ -22,8 +22,6 @@ public sealed class LogEntryReader(Keyring keyring) : IDisposable
     /// <summary>The object that a command writes; null for a removal. A task that keeps the parts it had comes without them.</summary>
     public static IStoreObject? ObjectOf(LogCommand command, LogWrite write)
     {
-        ArgumentNullException.ThrowIfNull(command);
-        ArgumentNullException.ThrowIfNull(write);
         if (write.Action == LogWrite.Types.Action.Remove)
         {
             return null;

@@ -27,7 +27,6 @@ public sealed class TrialStore : ISwarmStore
     /// <param name="time">The clock by which writes are dated.</param>
     public TrialStore(StoreView view, TimeProvider time)
     {
-        ArgumentNullException.ThrowIfNull(view);
         _time = time;
         _state = new StoreState(view.Version, 0, view.Tables, PersistentMap<OriginState>.Empty);
         Current = view;
@@ -64,7 +63,6 @@ public sealed class TrialStore : ISwarmStore
     /// <inheritdoc />
     public ValueTask<IReadOnlyList<CommitResult>> CommitAllAsync(IReadOnlyList<StoreTransaction> transactions, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(transactions);
         return ValueTask.FromResult<IReadOnlyList<CommitResult>>(transactions.Count == 0 ? [] : Apply(CommandEncoder.Encode(transactions, Current)));
     }
 

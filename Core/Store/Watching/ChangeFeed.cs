@@ -18,9 +18,6 @@ public static class ChangeFeed
         CancellationToken cancellationToken,
         params ObjectKind[] kinds)
     {
-        ArgumentNullException.ThrowIfNull(store);
-        ArgumentNullException.ThrowIfNull(begin);
-        ArgumentNullException.ThrowIfNull(handle);
         while (true)
         {
             try

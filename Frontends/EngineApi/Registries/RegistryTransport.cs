@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using SwarmOrleans.Utilities.Sockets;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.EngineApi.Registries;
 
@@ -43,7 +43,7 @@ internal sealed class RegistryTransport(IReadOnlyCollection<string> insecureRegi
         var handler = new SocketsHttpHandler
         {
             ConnectTimeout = ConnectTimeout,
-            ConnectCallback = TcpConnector.ConnectCallback,
+            ConnectCallback = ParallelConnect.ConnectCallback,
         };
         handler.PlaintextStreamFilter = (context, _) =>
         {

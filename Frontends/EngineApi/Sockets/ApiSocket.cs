@@ -20,7 +20,6 @@ public sealed class ApiSocket
     /// <exception cref="FormatException">It is neither.</exception>
     public static ApiSocket Parse(string text)
     {
-        ArgumentNullException.ThrowIfNull(text);
         var path = text.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? text[Scheme.Length..] : text;
         return path.StartsWith('/')
             ? new ApiSocket(path)

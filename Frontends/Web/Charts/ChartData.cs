@@ -56,7 +56,6 @@ public sealed class ChartData(string title, ChartUnit unit, params ChartLine[] l
     /// <summary>For the pointer, as JSON: the ages at which each value starts and ends, and its text.</summary>
     public string ReadingsOf(ChartLine line)
     {
-        ArgumentNullException.ThrowIfNull(line);
         var points = line.Points.Where(point => point.Age <= Seconds && double.IsFinite(point.Value));
 
         // A stored value has a point at each of its ends.
@@ -73,7 +72,6 @@ public sealed class ChartData(string title, ChartUnit unit, params ChartLine[] l
     /// <summary>SVG path data. Missing samples break the line, and a lone one is a dot.</summary>
     public string PathOf(ChartLine line)
     {
-        ArgumentNullException.ThrowIfNull(line);
         var (path, previous) = (new StringBuilder(), (long?)null);
         var maxPause = RangeSeconds ?? UsageSampling.MaxAge.TotalSeconds;
         foreach (var (age, value) in line.Points.Where(p => p.Age <= Seconds))

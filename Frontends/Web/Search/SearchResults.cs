@@ -19,8 +19,6 @@ public sealed record SearchResults(string Text, IReadOnlyList<(string Kind, List
 
     public static SearchResults Of(StoreView view, string text)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(text);
         text = text.Trim();
         var services = view.All<Service>().ToList();
         var stacks = services.Select(ServiceSummary.StackOf).Distinct();

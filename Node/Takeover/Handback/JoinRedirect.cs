@@ -1,10 +1,10 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Grpc.Core;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Security;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Daemon.Migrating;
 
@@ -94,9 +94,9 @@ internal sealed class JoinRedirect(string joinAddress)
     private async Task NftAsync(string flag, string script)
     {
         var line = $"printf %s \"$0\" | PATH=$PATH:/usr/sbin:/sbin nft {flag} -f -";
-        var start = new ProcessSpec("/bin/sh", ["-c", line, script]) { Pipes = Pipes.Error };
-        var (exitCode, _, error) = await ChildProcess.RunAsync(start, CancellationToken.None);
-        if (exitCode != 0)
+        var nft = await Process.RunAndCaptureTextAsync("/bin/sh", ["-c", line, script]);
+        var error = nft.StandardError;
+        if (nft.ExitStatus.ExitCode != 0)
         {
             throw new MigrationException($"redirecting the engine's join address {joinAddress} needs root and nftables: {error.Split('\n')[0]}");
         }

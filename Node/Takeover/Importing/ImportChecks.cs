@@ -96,8 +96,10 @@ internal static class ImportChecks
         AddFor(report.Differences, services.Where(s => !s.IsPerNode() && LocalMounts.Any(s.Spec.Task)), names => $"New tasks prefer the node that has their local volume: {names}.");
         AddFor(
             report.Differences,
-            services.Where(s => s.Spec.Annotations.Labels.Keys.Any(key => key != DockerSocketMount.Label && key.StartsWith(NodeCapabilities.SettingLabelPrefix, StringComparison.Ordinal))),
-            names => $"{NodeCapabilities.SettingLabelPrefix}* labels take effect at the next deployment of {names}.");
+            services.Where(s => s.Spec.Annotations.Labels.Keys.Any(
+                key => key != DockerSocketMount.Label
+                    && key.StartsWith(SettingLabels.Prefix, StringComparison.Ordinal))),
+            names => $"{SettingLabels.Prefix}* labels take effect at the next deployment of {names}.");
         AddFor(report.Differences, state.All<Node>().Where(TaskFacts.IsDown), names => $"These nodes are down, and can reconnect later: {names}.");
         AddFor(report.Differences, state.All<Node>().Where(n => n.Description?.Platform?.Os == "windows"), names => $"Windows nodes are untested: {names}.");
         if (state.TornWrite is { } torn)

@@ -1,5 +1,5 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Daemon.Migrating;
 
@@ -46,8 +46,12 @@ internal sealed partial class InstalledService(string stateDirectory, string fla
         }
     }
 
-    private static async Task<int> RunAsync(string line, CancellationToken cancellationToken) =>
-        (await ChildProcess.RunAsync(new ProcessSpec("/bin/sh", ["-c", line]), cancellationToken)).ExitCode;
+    // A cancellation ends only the wait: the command may be stopping or starting the engine.
+    private static async Task<int> RunAsync(string line, CancellationToken cancellationToken)
+    {
+        using var shell = Process.Start("/bin/sh", ["-c", line]);
+        return (await shell.WaitForExitStatusAsync(cancellationToken)).ExitCode;
+    }
 
     [GeneratedRegex("""^[^#\n]*?[\s"'=](--(?:state-dir|join-addr|listen-remote-api|advertise-remote-api|force-new-cluster)|-d)[\s"'=]""", RegexOptions.Multiline)]
     private static partial Regex ConflictingOption();

@@ -12,17 +12,19 @@ internal sealed class CleanupProcess : IDisposable
 
     public static CleanupProcess Start(SwarmResource swarm, SwarmPrograms programs)
     {
-        var start = new ProcessStartInfo("setsid") { RedirectStandardInput = true, Environment = { ["DOTNET_ROOT"] = SwarmPrograms.DotnetRoot } };
         string[] arguments =
         [
-            "/bin/sh", "-c", CleanupScript.Text, "swarm-cleanup",
+            "-c", CleanupScript.Text, "swarm-cleanup",
             swarm.StateDirectory, swarm.IsTemporary ? "temporary" : "kept", programs.Swarmd, swarm.Executor.ToString().ToLowerInvariant(),
         ];
-        foreach (var argument in arguments)
+        var start = new ProcessStartInfo("/bin/sh", arguments)
         {
-            start.ArgumentList.Add(argument);
-        }
-
+            StartDetached = true,
+            RedirectStandardInput = true,
+            StandardOutputHandle = Console.OpenStandardOutputHandle(),
+            StandardErrorHandle = Console.OpenStandardErrorHandle(),
+            Environment = { ["DOTNET_ROOT"] = SwarmPrograms.DotnetRoot },
+        };
         return new CleanupProcess(Process.Start(start)!);
     }
 

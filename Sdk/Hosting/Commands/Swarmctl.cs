@@ -32,19 +32,9 @@ internal sealed class Swarmctl(SwarmResource swarm, SwarmPrograms programs)
             RedirectStandardError = true,
             Environment = { ["DOTNET_ROOT"] = SwarmPrograms.DotnetRoot },
         };
-        using var process = Process.Start(start)!;
-        try
-        {
-            var error = process.StandardError.ReadToEndAsync(cancellationToken);
-            var output = await process.StandardOutput.ReadToEndAsync(cancellationToken);
-            await process.WaitForExitAsync(cancellationToken);
-            return (process.ExitCode == 0, output, (await error).Trim());
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill();
-            throw;
-        }
+        var result = await Process.RunAndCaptureTextAsync(start, cancellationToken);
+        cancellationToken.ThrowIfCancellationRequested();
+        return (result.ExitStatus.ExitCode == 0, result.StandardOutput, result.StandardError.Trim());
     }
 
     /// <summary>A result whose text the dashboard opens at once.</summary>

@@ -35,11 +35,6 @@ internal sealed class SwarmDeployment(
         var deployed = services.Where(s => !s.PendingDelete).ToDictionary(s => s.Spec.Annotations.Name, s => s.Spec);
         var secrets = await swarmctl.ListAsync<Secret>("secret");
         PlanKeys(secrets, deployed);
-        foreach (var warning in new OlderManagers(project, await swarmctl.ListAsync<Node>("node")).Fit(deployed))
-        {
-            logger.LogWarning("{Warning}", warning);
-        }
-
         foreach (var (variable, resource) in project.Images)
         {
             var running = deployed.GetValueOrDefault($"{project.Name}_{ServiceEndpoints.NameOf(resource)}");

@@ -32,7 +32,6 @@ public sealed partial class AuditLog : IAsyncDisposable
     /// <summary>Takes over a record, dates it and queues it. Waits only while the queue is full.</summary>
     public async Task AddAsync(AuditRecord record)
     {
-        ArgumentNullException.ThrowIfNull(record);
         (record.Time, record.Manager) = (Timestamp.FromDateTimeOffset(_time.GetUtcNow()), _manager);
         (record.User, record.Action) = (Printable(record.User, MaxName), Printable(record.Action, MaxName));
         (record.Target, record.Detail) = (Printable(record.Target, MaxName), Printable(record.Detail, MaxDetail));
@@ -52,7 +51,6 @@ public sealed partial class AuditLog : IAsyncDisposable
     /// <summary>The matching records, the newest first.</summary>
     public async Task<IEnumerable<AuditRecord>> ListAsync(ListAuditRecordsRequest query)
     {
-        ArgumentNullException.ThrowIfNull(query);
         await FlushAsync();
         AuditFiles[] series = query.DeniedOnly ? [_denials] : [_changes, _denials];
         return series.SelectMany(files => files.NewestFirst().Where(r => Matches(query, r)).Take(query.Limit)).OrderByDescending(r => r.Time).Take(query.Limit);

@@ -44,7 +44,7 @@ internal sealed class AuditService(AuditLog log, ISwarmStore store, PeerChannels
         catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
         {
             var name = store.Current.Find<Node>(manager.Id)?.Description?.Hostname ?? manager.Id;
-            var reason = e.StatusCode == StatusCode.Unimplemented ? "its release has no audit log" : $"it did not answer ({e.StatusCode})";
+            var reason = $"it did not answer ({e.StatusCode})";
             return new ListAuditRecordsResponse { Warnings = { $"the records of manager {name} are missing: {reason}" } };
         }
     }

@@ -26,7 +26,7 @@ internal interface IWalAgents
 /// <summary>The manager opens both ends of a relay, so no node can ask for a server's WAL (BAK-90).</summary>
 internal sealed class WalAgents(INodeStreams streams) : IWalAgents
 {
-    private static readonly string Protocol = NodeCapabilities.ContinuousBackups.Name;
+    private static readonly string Protocol = StreamNames.Wal;
 
     public async Task<WalReply> RunAsync(string nodeId, WalCommand command, CancellationToken cancellationToken)
     {

@@ -75,27 +75,16 @@ internal sealed class WalRestores(
         return With(point, await FindPartsAsync(volume, point, readsSpools: false, cancellationToken));
     }
 
-    /// <summary>The same for a restore on a node, which reads the spools themselves if it can (BAK-104).</summary>
-    public async Task<BackupSnapshot> CompleteAsync(
-        string volume, BackupSnapshot point, string nodeId, CancellationToken cancellationToken)
+    /// <summary>The same for a restore, whose node reads the spools themselves (BAK-104).</summary>
+    public async Task<BackupSnapshot> CompleteForRestoreAsync(
+        string volume, BackupSnapshot point, CancellationToken cancellationToken)
     {
         if (point.Replay is not { End: > 0 })
         {
             return point;
         }
 
-        var view = store.Current;
-        if (!WalFacts.KnowsForks(view, nodeId) && point.Wal.ChainId != point.Replay.Base.Wal.ChainId)
-        {
-            throw UseCaseException.Precondition(
-                $"this WAL continues an earlier chain; upgrade swarmd on {view.NodeName(nodeId)} and the managers");
-        }
-
-        var parts = await FindPartsAsync(volume, point, point.Replay.NeedsUpload, cancellationToken);
-        var senders = parts.Where(part => part.SnapshotId.Length == 0).Select(part => part.NodeId).ToList();
-        return senders.Count == 0 || senders.Append(nodeId).All(id => WalFacts.KnowsForks(view, id))
-            ? With(point, parts)
-            : await CompleteAsync(volume, point, cancellationToken);
+        return With(point, await FindPartsAsync(volume, point, point.Replay.NeedsUpload, cancellationToken));
     }
 
     private static BackupSnapshot With(BackupSnapshot point, List<WalPart> parts)

@@ -103,7 +103,7 @@ internal sealed class WalSession(
             Password = described.Password,
             Image = WalCommands.ImageOf(row.View, row.Value.Service, described.Server),
             Position = spool.Span is null ? described.Position : 0,
-            Fork = spool.Span is null ? WalChains.ParentOf(row.View, row.Value, chain.NodeId, described) : null,
+            Fork = spool.Span is null ? WalChains.ParentOf(row.Value, described) : null,
         };
         await agents.RelayAsync(
             task.NodeId,

@@ -18,7 +18,6 @@ internal sealed class MachineProbes(INodeStreams streams, TimeProvider time)
         // A node without tasks may have no router.
         var probers = view.All<Node>()
             .Where(node => node.Id != nodeId && !TaskFacts.IsDown(node) && node.UsesSwarmdOverlay())
-            .Where(NodeCapabilities.LostTaskFencing.IsSupportedBy)
             .OrderByDescending(node => view.Tasks.OfNode(node.Id).Any(task => task.Networks.Count > 0))
             .ThenBy(node => node.DisplayName(), StringComparer.Ordinal)
             .Take(MaxProbers)
@@ -65,7 +64,7 @@ internal sealed class MachineProbes(INodeStreams streams, TimeProvider time)
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
-            using var stream = await streams.OpenAsync(proberId, NodeCapabilities.LostTaskFencing.Name, stop.Token);
+            using var stream = await streams.OpenAsync(proberId, StreamNames.MachineProbe, stop.Token);
             await stream.SendAsync(new ProbeMachineRequest { NodeId = nodeId }, stop.Token);
             return await stream.ReceiveAsync<Way>(stop.Token);
         }

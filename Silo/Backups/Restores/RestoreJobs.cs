@@ -16,7 +16,6 @@ internal sealed class RestoreJobs(
     IRestoreAgents agents,
     BackupWrites backups,
     RestorePlanner planner,
-    LegacyRestoreRunner legacy,
     WalRestores wal,
     TimeProvider time)
 {
@@ -24,18 +23,30 @@ internal sealed class RestoreJobs(
     private static readonly TimeSpan RetryWindow = TimeSpan.FromMinutes(1);
 
     /// <summary>Whether a job would do more than wait.</summary>
-    public static bool HasWork(StoreView view, VolumeRestore row) => row.Progress is null
-        ? LegacyRestoreRunner.HasWork(view, row) && !AwaitsCheck(view, row)
-        : RestoreCommands.DueFor(view, row) is not null;
+    public static bool HasWork(StoreView view, VolumeRestore row)
+    {
+        if (row.Progress is not null)
+        {
+            return RestoreCommands.DueFor(view, row) is not null;
+        }
+
+        var canBegin = row is { Stage: Stage.Waiting, TargetNodeId.Length: > 0 } && !AwaitsCheck(view, row);
+        return canBegin || row.IsObsolete();
+    }
 
     /// <returns>Its error; null if it has succeeded.</returns>
     public async Task<string?> RunAsync(VolumeRestore row, RowWrites rows, CancellationToken cancellationToken)
     {
+        if (row.IsObsolete())
+        {
+            var abandoned = VolumeRestores.Abandoned(row);
+            await rows.TryAsync(new StoreTransaction().Update(abandoned), cancellationToken);
+            return abandoned.Error;
+        }
+
         if (row.Progress is null)
         {
-            return row is { IsRecovery: true, Stage: Stage.Waiting }
-                ? await BeginRecoveryAsync(row, rows, cancellationToken)
-                : await legacy.StepAsync(row, rows, cancellationToken);
+            return await BeginRecoveryAsync(row, rows, cancellationToken);
         }
 
         try
@@ -117,8 +128,7 @@ internal sealed class RestoreJobs(
             {
                 if (command.Backup is { Items: [{ Snapshot.Replay: not null } point] })
                 {
-                    point.Snapshot = await wal.CompleteAsync(
-                        point.Volume, row.Snapshot, row.TargetNodeId, cancellationToken);
+                    point.Snapshot = await wal.CompleteForRestoreAsync(point.Volume, row.Snapshot, cancellationToken);
                 }
 
                 return await agents.RunAsync(row.TargetNodeId, command, cancellationToken);

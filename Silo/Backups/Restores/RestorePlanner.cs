@@ -138,9 +138,7 @@ internal sealed class RestorePlanner(
             return new StoreTransaction().Update(new VolumeRestore(waiting) { Error = error, HasNoBackup = true });
         }
 
-        var row = RestoreFacts.IsReversibleOn(view, waiting.TargetNodeId)
-            ? RestoreRows.Prepare(view, waiting, ids.NewId(), [])
-            : new VolumeRestore(waiting) { Stage = Stage.Downloading };
+        var row = RestoreRows.Prepare(view, waiting, ids.NewId(), []);
         var plan = new RestorePlan();
         row.HasNoBackup = false;
         sources = sources with { Sources = [source with { Row = row }] };
@@ -188,22 +186,7 @@ internal sealed class RestorePlanner(
     {
         sources.RequireAccepted();
         var view = store.Current;
-        var row = sources.Sources[0].Row;
-        var snapshot = sources.Sources[0].Snapshot!;
-        List<VolumeRestore> rows = [row];
-        if (snapshot.Contents?.FilesBytes > 0 || snapshot.Replay is not null)
-        {
-            RestoreRows.RequireReversible(view, row.TargetNodeId);
-        }
-
-        if (row.Progress is null)
-        {
-            row.Snapshot = snapshot;
-            plan.Warnings.AddRange(sources.Warnings);
-            VolumeRestores.RequireLoader(view, row);
-            return rows;
-        }
-
+        List<VolumeRestore> rows = [sources.Sources[0].Row];
         RestoreRows.SetSources(view, sources, plan);
         await dumps.CompleteAsync(rows, plan, cancellationToken);
         RestoreRows.Group(store.Current, rows, plan, time.GetUtcNow());
@@ -222,8 +205,6 @@ internal sealed class RestorePlanner(
         };
         var operation = await operations.CheckAsync(VolumeOperation.Types.Type.Restore, volume, cancellationToken);
         var row = VolumeRestores.For(view, operation, ids.NewId());
-        return RestoreFacts.IsReversibleOn(view, row.TargetNodeId)
-            ? RestoreRows.Prepare(view, row, ids.NewId(), operation.ServiceIds)
-            : row;
+        return RestoreRows.Prepare(view, row, ids.NewId(), operation.ServiceIds);
     }
 }

@@ -35,7 +35,7 @@ internal sealed class SilentNodes(ISwarmStore store, IVolumeAgents agents, TimeP
     // A node whose engine is away cannot answer either, but says so.
     private static bool MayBeDying(Node? node) =>
         !TaskFacts.IsDown(node)
-        && NodeCapabilities.LocalVolumes.IsSupportedBy(node)
+        && node.RunsSwarmd()
         && NodeConditions.OfEngine(node) is null;
 
     private async Task<bool> AnswersAsync(string nodeId, CancellationToken cancellationToken)

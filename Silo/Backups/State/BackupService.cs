@@ -18,9 +18,6 @@ public sealed class BackupService(ISwarmStore store, ManagerOptions options) : B
     /// <inheritdoc />
     public override async Task Backup(BackupRequest request, IServerStreamWriter<BackupPart> responseStream, ServerCallContext context)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        ArgumentNullException.ThrowIfNull(responseStream);
-        ArgumentNullException.ThrowIfNull(context);
         var view = await ViewAsync(request.AllowStale, context.CancellationToken);
         if (view.Cluster is not { } cluster)
         {
@@ -57,8 +54,6 @@ public sealed class BackupService(ISwarmStore store, ManagerOptions options) : B
     /// <inheritdoc />
     public override async Task<RestoreResponse> Restore(IAsyncStreamReader<RestorePart> requestStream, ServerCallContext context)
     {
-        ArgumentNullException.ThrowIfNull(requestStream);
-        ArgumentNullException.ThrowIfNull(context);
         if (RestoredCluster.Occupant(await ViewAsync(allowStale: false, context.CancellationToken)) is { } occupant)
         {
             throw Refused($"this cluster is not empty: {occupant}; restore into a new one");

@@ -80,7 +80,6 @@ public static class RestoredCluster
         DateTimeOffset now,
         CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(restored);
         if (restored.Current.Cluster is not { RootCa.CaKey.IsEmpty: false } cluster)
         {
             throw new InvalidDataException("the backup has no root CA key, so the cluster's nodes would not trust this manager");
@@ -97,7 +96,6 @@ public static class RestoredCluster
     public static async Task StageAsync(
         string stateDirectory, IPEndPoint address, SwarmStore restored, byte[] certificatePem, string keyPem, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(restored);
         var (cluster, part) = (restored.Current.Cluster!, StagedIn(stateDirectory) + ".part");
         if (Directory.Exists(part))
         {

@@ -94,6 +94,11 @@ public sealed class NodeCertificateService(ISwarmStore store, SecurityConfig sec
             throw Refused("a Docker engine cannot be a manager of this swarm: join it with the worker token; managers run swarmd");
         }
 
+        if (CallerContext.IsTooOld(context))
+        {
+            throw Refused($"this machine runs {OldVersions.Daemon}; install the swarm's version, and join again");
+        }
+
         var role = isManager ? NodeRole.Manager : NodeRole.Worker;
         var id = RepeatedJoins.NodeIdOf(view, request.Csr, role) ?? randomId;
         return view.Find<Node>(id)?.Clone() ?? new Node

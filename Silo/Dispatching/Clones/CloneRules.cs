@@ -28,7 +28,7 @@ internal static class CloneRules
             return canReplace ? CloneVerdict.Admit : CloneVerdict.Refuse;
         }
 
-        // Stock engines and older agents do not answer a probe.
+        // Stock engines do not answer a probe.
         return isDown || held.AgentId.Length == 0 ? CloneVerdict.Admit : CloneVerdict.Probe;
     }
 
@@ -45,7 +45,6 @@ internal static class CloneRules
         return holder == AgentLiveness.Unknown ? FailoverTime : ReconnectTime;
     }
 
-    // An older manager keeps the row's agent ID for the next session, whoever has that.
     private static bool IsHolder(NodeSession held, SessionRequest request) =>
         request.SessionId == held.SessionId || (request.AgentId.Length > 0 && request.AgentId == held.AgentId);
 }

@@ -16,7 +16,7 @@ internal sealed partial class DuplicateIdentities(ISwarmStore store, TimeProvide
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
-    // A clone tries every five seconds; an older agent at least every eight.
+    // A clone tries every five seconds.
     private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(20);
 
     // By node: the last attempt, or when this manager became responsible for the mark.

@@ -40,14 +40,7 @@ internal static class ConditionChanges
     public static IReadOnlyList<NodeCondition> AtRegistration(Node node, NodeCondition? engine, DateTimeOffset now)
     {
         IReadOnlyList<NodeCondition> stored = node.Status?.Conditions ?? [];
-        var kept = new List<NodeCondition>();
-
-        // The agent of an earlier release would never end them.
-        if (NodeCapabilities.Conditions.IsSupportedBy(node))
-        {
-            kept.AddRange(stored.Where(c => c.Type != Type.EngineUnresponsive));
-        }
-
+        var kept = stored.Where(c => c.Type != Type.EngineUnresponsive).ToList();
         if (engine is { Type: Type.EngineUnresponsive })
         {
             kept.Add(stored.FirstOrDefault(c => c.Type == Type.EngineUnresponsive) ?? engine);

@@ -7,7 +7,8 @@ namespace SwarmOrleans.Silo.Group;
 
 /// <summary>Answers the report of another manager with this one's.</summary>
 internal sealed class GroupComparisonService(
-    ManagerOptions options, ISwarmStore store, OwnGroup own, GroupMonitor monitor) : ManagerGroups.ManagerGroupsBase
+    ManagerOptions options, ISwarmStore store, OwnGroup own, GroupMonitor monitor, PeerVersions versions)
+    : ManagerGroups.ManagerGroupsBase
 {
     public override Task<CompareGroupsResponse> CompareGroups(CompareGroupsRequest request, ServerCallContext context)
     {
@@ -18,6 +19,7 @@ internal sealed class GroupComparisonService(
 
         // Without both group IDs, the caller could be a copy, whose removals do not count.
         var callerId = CallerContext.NodeIdOf(context, options.Security);
+        versions.NoteReport(callerId);
         var isComparable = own.Id.Length > 0 && request.Report is { GroupId.Length: > 0, IsForcing: false };
         if (isComparable && !CallerContext.IsLocal(context) && CallerContext.LoginOf(context) is null)
         {

@@ -7,7 +7,8 @@ using SwarmOrleans.Store;
 namespace SwarmOrleans.Silo.Group;
 
 /// <summary>Compares this manager's group with its peers', to notice its removal, its eviction or a split.</summary>
-internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore store, OwnGroup own, PeerChannels peers)
+internal sealed partial class GroupMonitor(
+    ManagerOptions options, ISwarmStore store, OwnGroup own, PeerChannels peers, PeerVersions versions)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LeaderlessInterval = TimeSpan.FromSeconds(1);
@@ -16,9 +17,9 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
 
     private readonly ILogger _logger = options.LoggerFactory.CreateLogger<GroupMonitor>();
     private readonly TimeProvider _time = options.TimeProvider;
-    private readonly GroupSurvey _survey = new(peers, options.Security);
     private readonly AsyncSignal _unsaved = new();
     private readonly TaskCompletionSource _removed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile string? _tooOld;
 
     public SplitTracker Splits { get; } = new(options.TimeProvider);
 
@@ -33,15 +34,25 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
             _ => _unsaved.Set(), _ => _unsaved.Set(), stop, ObjectKind.Cluster, ObjectKind.Manager),
         _removed.Task.WaitAsync);
 
-    /// <summary>Keeps evicted managers from electing a leader among themselves, before their log is open.</summary>
+    /// <summary>
+    /// Keeps evicted managers from electing a leader among themselves, before their log is open. The log also stays
+    /// closed while a member runs a version that is too old, unless this swarm is upgraded already.
+    /// </summary>
     /// <inheritdoc cref="RunAsync" path="/exception" />
     public async Task CheckBeforeStartAsync(CancellationToken cancellationToken)
     {
         var began = _time.GetTimestamp();
         string? logged = null;
-        while (await CheckAsync(cancellationToken) is { } awaited && _time.GetElapsedTime(began) < StartWait)
+        while (true)
         {
-            if (awaited != logged)
+            var awaited = await CheckAsync(cancellationToken);
+            var awaitsUpgrade = _tooOld is not null && own.Id.Length == 0;
+            if (!awaitsUpgrade && (awaited is null || _time.GetElapsedTime(began) >= StartWait))
+            {
+                return;
+            }
+
+            if (awaited is not null && awaited != logged)
             {
                 LogWaiting(awaited);
                 logged = awaited;
@@ -67,6 +78,7 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
     public void Note(GroupReport other)
     {
         var report = own.Report();
+        versions.NoteReport(other.NodeId);
         if (GroupRules.IsRemovedBy(report, other))
         {
             options.State.MarkRemoved();
@@ -95,7 +107,9 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
         var mayBeEvicted = !HasLeader(store.Leadership);
         var answers = new List<GroupReport>();
         var asking = own.Report();
-        await foreach (var other in _survey.AskAllAsync(asking, AddressesToAsk(asking), cancellationToken))
+        string? tooOld = null;
+        var survey = new GroupSurvey(peers, options.Security) { OnTooOld = address => tooOld = address };
+        await foreach (var other in survey.AskAllAsync(asking, AddressesToAsk(asking), cancellationToken))
         {
             Note(other);
             answers.Add(other);
@@ -105,6 +119,7 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
             }
         }
 
+        NoteTooOld(tooOld);
         if (_removed.Task.IsCompleted)
         {
             await _removed.Task;
@@ -121,6 +136,16 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
         }
 
         return GroupRules.FindAwaited(asking, answers);
+    }
+
+    private void NoteTooOld(string? address)
+    {
+        if (address is not null && _tooOld is null)
+        {
+            LogTooOld(address);
+        }
+
+        _tooOld = address;
     }
 
     private static bool HasLeader(Store.Log.LeadershipState leadership) =>
@@ -188,6 +213,11 @@ internal sealed partial class GroupMonitor(ManagerOptions options, ISwarmStore s
         "this manager's address {Address} is not in its Raft group ({Members}); it rejoins once the others have a "
         + "leader. If they have no quorum without it, restart it at its old address")]
     private partial void LogMoved(string address, string members);
+
+    [LoggerMessage(5023, LogLevel.Error,
+        "the manager at {Address} runs " + OldVersions.Daemon + ", which cannot be in one swarm with this version; "
+        + OldVersions.NodeRemedy)]
+    private partial void LogTooOld(string address);
 
     [LoggerMessage(5034, LogLevel.Information,
         "not voting yet: the manager at {Address} may have replaced this Raft group")]

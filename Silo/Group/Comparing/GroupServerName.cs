@@ -5,7 +5,7 @@ namespace SwarmOrleans.Silo.Group;
 
 /// <summary>
 /// The TLS server name by which a Raft connection names its group. Without it, the leader of one group could overwrite
-/// the log of a manager that it still lists as a member. Earlier versions neither send nor read it.
+/// the log of a manager that it still lists as a member.
 /// </summary>
 internal static class GroupServerName
 {

@@ -11,6 +11,9 @@ internal sealed class GroupSurvey(PeerChannels peers, SecurityConfig security)
     // Dead machines take this long.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
 
+    /// <summary>Called with the address of each manager that answers, but is too old to send a report.</summary>
+    public Action<string>? OnTooOld { get; init; }
+
     /// <summary>Asks the addresses at once, and the leaders that they name. Yields the answers as they come.</summary>
     public async IAsyncEnumerable<GroupReport> AskAllAsync(
         GroupReport own, IEnumerable<string> addresses, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -36,7 +39,7 @@ internal sealed class GroupSurvey(PeerChannels peers, SecurityConfig security)
         }
     }
 
-    /// <summary>Null if no manager of this cluster answers.</summary>
+    /// <summary>Null if no manager of this cluster answers with a report.</summary>
     public async Task<GroupReport?> AskAsync(GroupReport own, string address, CancellationToken cancellationToken)
     {
         var deadline = security.Time.GetUtcNow().UtcDateTime + CallTimeout;
@@ -48,32 +51,8 @@ internal sealed class GroupSurvey(PeerChannels peers, SecurityConfig security)
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
         {
-            return await AskEarlierVersionAsync(own, address, options);
-        }
-        catch (Exception e) when (e is RpcException or ObjectDisposedException)
-        {
+            OnTooOld?.Invoke(address);
             return null;
-        }
-    }
-
-    private async Task<GroupReport?> AskEarlierVersionAsync(GroupReport own, string address, CallOptions options)
-    {
-        var report = new GroupReport { Addr = address, NodeId = security.Paths.NodeIdAt(address) ?? "" };
-        try
-        {
-            var client = new ManagerGroup.ManagerGroupClient(peers.To(address));
-            var answer = await client.GetLeaderAsync(new GetLeaderRequest(), options);
-            report.Addr = answer.IsLeader ? answer.Addr : address;
-            report.Leader = answer.Addr;
-            report.IsLeader = answer.IsLeader;
-            report.Term = answer.Term;
-            report.Members.AddRange(answer.Members);
-            return report;
-        }
-        catch (RpcException e) when (e.Status.Detail.EndsWith(PeerRules.Removal(own.NodeId), StringComparison.Ordinal))
-        {
-            report.RemovedIds.Add(own.NodeId);
-            return report;
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {

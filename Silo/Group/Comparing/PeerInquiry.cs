@@ -28,7 +28,8 @@ public sealed class PeerInquiry(StateDirectory state, SecurityConfig security)
 
         // A copy must not pass for its original.
         var anonymous = new GroupReport { NodeId = own.NodeId, Addr = address };
-        var others = await new GroupSurvey(peers, security)
+        string? tooOld = null;
+        var others = await new GroupSurvey(peers, security) { OnTooOld = peer => tooOld = peer }
             .AskAllAsync(anonymous, own.Members.Concat(known).Where(other => other != address), cancellationToken)
             .ToListAsync(cancellationToken);
         if (others.Find(other => GroupRules.IsRemovedBy(own, other)) is { } remover)
@@ -37,7 +38,10 @@ public sealed class PeerInquiry(StateDirectory state, SecurityConfig security)
             throw new ManagerRemovedException(own.NodeId, remover.Addr);
         }
 
-        return new ForceVerdict(ForceRules.FindObstacle(own, others), ForceRules.IsCopy(own, others));
+        var obstacle = tooOld is null
+            ? ForceRules.FindObstacle(own, others)
+            : $"the manager at {tooOld} runs {OldVersions.Daemon}, and may have a quorum; stop it first";
+        return new ForceVerdict(obstacle, ForceRules.IsCopy(own, others));
     }
 
     /// <summary>Whether a manager that has refused this node as removed must be believed. If so, stores it.</summary>

@@ -33,7 +33,6 @@ public sealed class UsageCollector(ISwarmStore store, Func<IGrainFactory?> grain
     /// <summary>Queues a report, without the tasks and routes that the node does not serve.</summary>
     public void Add(string nodeId, UsageReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         var view = store.Current;
         var tasks = from sample in report.Tasks.DistinctBy(t => t.TaskId)
                     let task = view.Find<SwarmTask>(sample.TaskId)
@@ -78,7 +77,7 @@ public sealed class UsageCollector(ISwarmStore store, Func<IGrainFactory?> grain
             time));
     }
 
-    private IEnumerable<Func<IGrainFactory, Task>> CallsFor(List<Report> reports)
+    private static IEnumerable<Func<IGrainFactory, Task>> CallsFor(List<Report> reports)
     {
         var tasks = reports.SelectMany(r => r.Tasks).ToLookup(t => t.ServiceId, t => t.Sample);
         var requests = reports.SelectMany(r => r.Requests).ToLookup(r => r.ServiceId, r => r.Sample);
@@ -88,20 +87,9 @@ public sealed class UsageCollector(ISwarmStore store, Func<IGrainFactory?> grain
         }
 
         var nodes = reports.Select(r => new NodeSample(r.NodeId, r.Host, Array.ConvertAll(r.Tasks, t => t.Sample)));
-        if (ManagerCapabilities.AllSupport(store.Current, NodeCapabilities.UsageShards))
+        foreach (var shard in nodes.GroupBy(node => NodeUsageShard.KeyOf(node.NodeId)))
         {
-            foreach (var shard in nodes.GroupBy(node => NodeUsageShard.KeyOf(node.NodeId)))
-            {
-                yield return factory => factory.GetGrain<INodeUsageShardGrain>(shard.Key).AddAsync([.. shard]);
-            }
-
-            yield break;
-        }
-
-        // A node's grain holds the samples itself where a manager of an earlier release hosts it.
-        foreach (var node in nodes)
-        {
-            yield return factory => factory.GetGrain<INodeUsageGrain>(node.NodeId).AddAsync(node.Host, node.Tasks);
+            yield return factory => factory.GetGrain<INodeUsageShardGrain>(shard.Key).AddAsync([.. shard]);
         }
     }
 

@@ -28,7 +28,6 @@ public sealed class UsageService(ISwarmStore store, UsageTable usages, UsageColl
     public override Task<ListUsageResponse> ListUsage(ListUsageRequest request, ServerCallContext context) => UseCaseErrors.AnswerAsync(async () =>
     {
         var (view, response) = (store.Current, new ListUsageResponse());
-        ManagerCapabilities.Require(view, NodeCapabilities.Usage);
         var calls = request.Scope == ListUsageRequest.Types.Scope.Nodes
             ? Select<Node>(view, request).OrderBy(n => n.DisplayName(), StringComparer.Ordinal).Select(n => RowsAsync(view, n, context))
             : Select<Service>(view, request).OrderBy(s => s.Spec.Annotations.Name, StringComparer.Ordinal).Select(s => RowsAsync(view, s, request.Scope));

@@ -14,7 +14,7 @@ internal sealed class TaskInspector(NodeStreamBroker streams, TimeProvider time)
         using var timeout = new CancellationTokenSource(Timeout, time);
         try
         {
-            using var stream = await streams.OpenAsync(task.NodeId, NodeCapabilities.LiveTasks.Name, timeout.Token);
+            using var stream = await streams.OpenAsync(task.NodeId, StreamNames.LiveTask, timeout.Token);
             await stream.SendAsync(new LiveTaskRequest { TaskId = task.Id }, timeout.Token);
             return await stream.ReceiveAsync<TaskInspection>(timeout.Token);
         }

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Monitoring;
-using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Silo.Notifying;
 
@@ -35,7 +35,7 @@ internal sealed class ChannelClient(TimeProvider time) : IChannelClient, IDispos
         AllowAutoRedirect = false,
         UseCookies = false,
         ConnectTimeout = RequestTimeout,
-        ConnectCallback = TcpConnector.ConnectCallback,
+        ConnectCallback = ParallelConnect.ConnectCallback,
         MaxResponseDrainSize = 4096,
 
         // Traces would have the URL.

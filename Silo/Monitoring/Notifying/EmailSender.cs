@@ -6,7 +6,6 @@ using MailKit.Security;
 using MimeKit;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Monitoring;
-using SwarmOrleans.Utilities.Sockets;
 
 namespace SwarmOrleans.Silo.Notifying;
 
@@ -42,7 +41,7 @@ internal sealed class EmailSender(TimeProvider time)
     private static async Task<DeliveryError?> TransferAsync(Email email, CancellationToken cancellationToken)
     {
         var server = email.Server;
-        using var socket = await TcpConnector.ConnectAsync(
+        using var socket = await ParallelConnect.ConnectAsync(
             new DnsEndPoint(server.Host, server.Port), cancellationToken);
         using var client = new SmtpClient
         {

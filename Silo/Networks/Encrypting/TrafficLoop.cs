@@ -13,7 +13,6 @@ internal sealed class TrafficLoop(ISwarmStore store, INodeStreams streams, TimeP
     private const int MaxConcurrency = 64;
     private static readonly ObjectKind[] Kinds = [ObjectKind.Cluster];
 
-
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
@@ -45,7 +44,7 @@ internal sealed class TrafficLoop(ISwarmStore store, INodeStreams streams, TimeP
     private async Task<List<TrafficReport>> AskAllAsync(TrafficCheck check, CancellationToken cancellationToken)
     {
         var reports = new List<TrafficReport>();
-        var nodes = TrafficRules.NodesOf(store.Current).Where(NodeCapabilities.EncryptTraffic.IsSupportedBy);
+        var nodes = TrafficRules.NodesOf(store.Current);
         foreach (var batch in nodes.Chunk(MaxConcurrency))
         {
             reports.AddRange(await Task.WhenAll(batch.Select(node => AskAsync(node.Id, check, cancellationToken))));
@@ -68,7 +67,7 @@ internal sealed class TrafficLoop(ISwarmStore store, INodeStreams streams, TimeP
 
             try
             {
-                using var stream = await streams.OpenAsync(nodeId, NodeCapabilities.EncryptTraffic.Name, stop.Token);
+                using var stream = await streams.OpenAsync(nodeId, StreamNames.TrafficCheck, stop.Token);
                 await stream.SendAsync(check, stop.Token);
                 return new TrafficReport(await stream.ReceiveAsync<TrafficReport>(stop.Token)) { NodeId = nodeId };
             }

@@ -74,7 +74,7 @@ internal sealed class AccessLogSubscription(
     private async Task SendAsync(AccessLogEntry[] entries, Func<ReadAccessLogResponse, Task> send)
     {
         var scope = new AccessLogScope(store.Current, user());
-        var shown = entries.Where(scope.MayRead).Where(IsWanted);
+        var shown = entries.Where(scope.MayRead);
         var response = new ReadAccessLogResponse { Entries = { shown.Select(scope.WithNames) } };
         while (_warnings.TryDequeue(out var warning))
         {
@@ -121,9 +121,4 @@ internal sealed class AccessLogSubscription(
 
         return log.ConnectAsync(node, waits: _isFirstRound, cancellationToken);
     }
-
-    // Older agents do not know these two fields.
-    private bool IsWanted(AccessLogEntry entry) =>
-        (request.Filter?.Until is not { } until || entry.Time <= until)
-        && (request.Filter?.ServiceId is not { Length: > 0 } id || entry.ServiceId == id);
 }

@@ -31,9 +31,9 @@ internal sealed class NodeAccessLog(string nodeId, AccessLogLink link, AccessLog
             return;
         }
 
-        if (!NodeCapabilities.AccessLog.IsSupportedBy(node))
+        if (!node.RunsSwarmd())
         {
-            Fail("its swarmd keeps no access log; upgrade it");
+            Fail("it is a stock Docker engine, which has no proxy");
             return;
         }
 

@@ -68,7 +68,7 @@ internal static class ProblemsLoad
     private static async Task<ProblemMonitor> MonitorOfAsync(SwarmStore store, ProblemList list)
     {
         var time = TimeProvider.System;
-        var facts = new HealthFacts(store, () => null, time);
+        var facts = new HealthFacts(() => null, time);
         var silent = new NoAgents();
         var checks = new ChecksProbe(store, silent, facts, RandomIdSource.Secure, time);
         await checks.AcceptAsync(new Diagnosis { Nodes = { store.Current.All<Node>().Select(n => Healthy(n.Id)) } });
@@ -105,7 +105,6 @@ internal static class ProblemsLoad
         foreach (var node in store.Current.All<Node>())
         {
             var proxy = node.Clone();
-            proxy.Description.Capabilities.Add(NodeCapabilities.Routes.Name);
             await StoredState.CommitAsync(store, new StoreTransaction().Update(proxy));
         }
 

@@ -70,7 +70,7 @@ internal sealed class LightFleet(ManagerProcesses managers, bool isReleased) : I
             EncryptionKey = ByteString.CopyFrom($"{index:D32}", Encoding.ASCII),
         },
         TlsInfo = identity.TlsInfo,
-        Capabilities = { NodeCapabilities.All.Select(capability => capability.Name) },
+        Capabilities = { FrozenCapabilities.Of(allowsExec: true) },
     };
 
     private GrpcChannel OpenWithoutCertificate()

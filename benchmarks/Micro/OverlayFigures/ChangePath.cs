@@ -37,7 +37,7 @@ internal sealed class ChangePath : IDisposable
             : RouterScript.Restore(plan.Router!, _balancers);
         ScriptBytes += script.Length;
         StaleFlows.After(plan.RouterChange, plan.Router!);
-        _storage.Save(plan, routerEpoch: "1", daemonReadsChanges: true);
+        _storage.Save(plan, daemonReadsChanges: true);
         _proxy.SetOpen(plan.Open, plan.Change?.OpenedOrClosed);
         _daemon.Read();
     }

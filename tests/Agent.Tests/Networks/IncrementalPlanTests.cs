@@ -98,7 +98,7 @@ public sealed class IncrementalPlanTests
             }
 
             IncrementalPlans += plan.Change is null ? 0 : 1;
-            _storage.Save(plan, routerEpoch: "1", daemonReadsChanges);
+            _storage.Save(plan, daemonReadsChanges);
 
             // An agent's writes are further apart than the ticks of the file system's clock.
             _now = _now.AddSeconds(1);
@@ -139,7 +139,7 @@ public sealed class IncrementalPlanTests
             foreach (var network in config.Networks)
             {
                 var addresses = Enumerable.Range(0, 32).Select(i => $"10.{1 + (i / 16)}.0.{i % 16}");
-                answers.Add($"{network.Id} {network.Mtu} {string.Join(' ', network.PolledNodes)}");
+                answers.Add($"{network.Id} {network.Mtu}");
                 answers.AddRange(names.Select(n => $"{n} {string.Join(' ', network.AddressesOf(n) ?? ["-"])}"));
                 answers.AddRange(addresses.Select(address => $"{address} {network.NameOf(address)}"));
             }

@@ -9,12 +9,13 @@ public sealed class LinkProbeTests : IDisposable
     private readonly VirtualThread _thread = new();
     private readonly PeerLinks _links;
     private readonly LinkProbe _probe;
-    private readonly LinkProbe _other;
+    private readonly IPeerSocket _other;
 
     public LinkProbeTests()
     {
         _links = new PeerLinks(_thread.Time);
-        (_probe, _other) = (new LinkProbe(_links.Join(1), _thread.Time), new LinkProbe(_links.Join(2), _thread.Time));
+        (_probe, _other) = (new LinkProbe(_links.Join(1), _thread.Time), _links.Join(2));
+        _ = EchoAsync();
     }
 
     [Fact]
@@ -64,6 +65,15 @@ public sealed class LinkProbeTests : IDisposable
         _other.Dispose();
         _thread.Settle();
         _thread.Dispose();
+    }
+
+    // As the other node's kernel does.
+    private async Task EchoAsync()
+    {
+        while (await _other.ReceiveAsync() is { } request)
+        {
+            await _other.SendAsync([LinkProbe.Reply, .. request.Message[1..]], request.Node);
+        }
     }
 
     private Way Measure(uint node, TimeSpan timeout)

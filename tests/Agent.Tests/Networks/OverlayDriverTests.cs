@@ -86,10 +86,10 @@ public sealed class OverlayDriverTests : IEndpointLinks, IDisposable
     {
         var (current, boot, errors) = (Path.Combine(_directory.FullName, "current"), Path.Combine(_directory.FullName, "boot"), new List<string>());
         var reader = new DaemonConfigReader(current, boot, errors.Add);
-        File.WriteAllText(boot, """{"RouterEpoch":"1","OfALaterRelease":2}""");
-        Assert.Equal("1", reader.Read().RouterEpoch);
+        File.WriteAllText(boot, """{"Networks":[{"Id":"1"}],"OfALaterRelease":2}""");
+        Assert.Equal("1", reader.Read().Networks[0].Id);
         File.WriteAllText(current, "{");
-        Assert.Equal(("1", "1"), (reader.Read().RouterEpoch, reader.Read().RouterEpoch));
+        Assert.Equal(("1", "1"), (reader.Read().Networks[0].Id, reader.Read().Networks[0].Id));
         Assert.Single(errors);
     }
 

@@ -144,5 +144,5 @@ public sealed class OverlayStorageTests : IDisposable
     }
 
     private void Save(bool daemonReadsChanges = true) =>
-        _storage.Save(_state.Plan(HostLink.Ethernet)!, routerEpoch: "1", daemonReadsChanges);
+        _storage.Save(_state.Plan(HostLink.Ethernet)!, daemonReadsChanges);
 }

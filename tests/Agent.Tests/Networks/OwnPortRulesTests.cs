@@ -64,7 +64,7 @@ public sealed class OwnPortRulesTests
     [Fact]
     public void RewrittenTable_HasTheExemptionsInTheSameTransaction()
     {
-        var config = new RouterConfig(new RouterSelf(1, First, 4789, HostLink.Ethernet, false, false))
+        var config = new RouterConfig(new RouterSelf(1, First, 4789, HostLink.Ethernet, false))
         {
             OwnPorts = OwnPortRules.Of([new HostListener { Port = 4242 }]),
         };

@@ -90,17 +90,13 @@ public sealed class RouterPlanTests
     }
 
     [Fact]
-    public void TaskThatStops_OrWhoseNodeIsDown_GetsNoNewConnections_ItsRouteStays()
+    public void TaskThatStops_GetsNoNewConnections_ItsRouteStays()
     {
-        var down = Node("n2", 2);
-        down.Node.IsDown = true;
-        foreach (var state in new[] { State(WebService(true), TaskItem("t2", "n2", "10.1.0.6", isOpen: false)), State(WebService(true), TaskItem("t2", "n2", "10.1.0.6"), down) })
-        {
-            var plan = Plan(state, Local("t1", "10.1.0.5"))!;
-            Assert.Equal(["10.1.0.200"], plan.Inside.Elements("idle"));
-            Assert.True(plan.Ports.IsEmpty);
-            Assert.Contains("route 10.1.0.6", plan.Parts.Keys);
-        }
+        var state = State(WebService(true), TaskItem("t2", "n2", "10.1.0.6", isOpen: false));
+        var plan = Plan(state, Local("t1", "10.1.0.5"))!;
+        Assert.Equal(["10.1.0.200"], plan.Inside.Elements("idle"));
+        Assert.True(plan.Ports.IsEmpty);
+        Assert.Contains("route 10.1.0.6", plan.Parts.Keys);
     }
 
     [Fact]
@@ -122,28 +118,6 @@ public sealed class RouterPlanTests
                 "router ip tcp_targets 8080 : 90",
             ],
             router.Describe().Where(line => line.Contains("8080", StringComparison.Ordinal)));
-    }
-
-    [Fact]
-    public void UnconvertedNode_GivesInternalTasksNoExternalAccess()
-    {
-        Assert.Equal(["10.1.0.5"], Unconverted(Local("t1", "10.1.0.5", isInternal: true)).Inside.Elements("confined"));
-        Assert.Empty(Unconverted(Local("t1", "10.1.0.5")).Inside.Elements("confined"));
-    }
-
-    [Fact]
-    public void TaskOnTwoNetworks_MaySendFromBothAddressesByEither_OnlyOnAnUnconvertedNode()
-    {
-        var task = LocalTask.Of(new SwarmTask { Id = "t", Networks = { Attachment("ingress", 4096, "10.0.0", "10.0.0.5"), Attachment("shop", 4097, "10.1.0", "10.1.0.5") } })!;
-        var plan = Unconverted(task);
-        Assert.Equal(
-            [
-                "\"n4096\" . 02:42:0a:00:00:05 . 10.0.0.5", "\"n4096\" . 02:42:0a:00:00:05 . 10.1.0.5",
-                "\"n4097\" . 02:42:0a:01:00:05 . 10.0.0.5", "\"n4097\" . 02:42:0a:01:00:05 . 10.1.0.5",
-            ],
-            plan.Inside.Elements("macvlan_own"));
-        Assert.Equal(["\"n0a010005\" . 10.1.0.0/24", "\"n4097\" . 10.1.0.0/24"], plan.Inside.Elements("reach"));
-        Assert.Equal(["\"n0a000005\" . 10.0.0.5", "\"n0a010005\" . 10.1.0.5"], Plan(State(), task)!.Inside.Elements("own"));
     }
 
     [Fact]
@@ -202,8 +176,6 @@ public sealed class RouterPlanTests
     public void NodeThatSaysNoPlainAddress_IsLeftOut(string address) => Assert.Equal(["n1", "n2"], State(Node("n9", 9, address)).Nodes.Keys);
 
     internal static RouterConfig? Plan(NetworkState state, params LocalTask[] tasks) => RouterPlan.Of(state, tasks, "n1", HostLink.Ethernet);
-
-    private static RouterConfig Unconverted(params LocalTask[] tasks) => RouterPlan.Of(State(), tasks, "n1", HostLink.Ethernet, new MacvlanDevices("", 'n'))!;
 
     private static RouterConfig UdpPlan(string backend, int ports)
     {

@@ -84,14 +84,10 @@ public sealed class LogPublisherTests : IDisposable
     }
 
     [Fact]
-    public void ManagerWithoutLogBroker_IsLeftInPeace_OneThatEndsIsNot()
+    public void LogStreamThatEnds_EndsTheSession()
     {
-        _logs.Refusal = new RpcException(new Status(StatusCode.Unimplemented, ""));
-        var running = new LogPublisher(_worker, _thread.Time).RunAsync(_logs, _session.Token);
-        _thread.Advance(TimeSpan.FromSeconds(10));
-        Assert.False(running.IsCompleted);
         _logs.Refusal = new RpcException(new Status(StatusCode.Unavailable, "connection lost"));
-        running = new LogPublisher(_worker, _thread.Time).RunAsync(_logs, _session.Token);
+        var running = new LogPublisher(_worker, _thread.Time).RunAsync(_logs, _session.Token);
         _thread.Settle();
         Assert.IsType<RpcException>(running.Exception?.InnerException);
     }

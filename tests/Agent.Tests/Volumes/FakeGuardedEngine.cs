@@ -10,8 +10,8 @@ internal sealed class FakeGuardedEngine : IGuardedEngine, IGuardClient
 
     public List<EngineContainer> Containers { get; } = [];
 
-    /// <summary>By task id; null for a manager of an earlier release.</summary>
-    public Dictionary<string, ContainerVerdict>? Verdicts { get; set; } = [];
+    /// <summary>By task id.</summary>
+    public Dictionary<string, ContainerVerdict> Verdicts { get; } = [];
 
     public bool HasQuorum { get; set; } = true;
 
@@ -52,19 +52,19 @@ internal sealed class FakeGuardedEngine : IGuardedEngine, IGuardClient
     public Task<bool> StoreIdentityAsync(IdentityUpdate update, CancellationToken cancellationToken) =>
         throw new TaskException("the disk is full");
 
-    public Task<AdmitTaskResponse?> AdmitAsync(AdmitTaskRequest request, CancellationToken cancellationToken)
+    public Task<AdmitTaskResponse> AdmitAsync(AdmitTaskRequest request, CancellationToken cancellationToken)
     {
         RequireQuorum();
-        return Task.FromResult(Verdicts is null ? null : Admission);
+        return Task.FromResult(Admission);
     }
 
-    public Task<IdentifyContainersResponse?> IdentifyAsync(
+    public Task<IdentifyContainersResponse> IdentifyAsync(
         IdentifyContainersRequest request, CancellationToken cancellationToken)
     {
         RequireQuorum();
         var verdicts = request.Containers.Select(
-            labels => Verdicts?.GetValueOrDefault(labels.TaskId) ?? new ContainerVerdict());
-        return Task.FromResult(Verdicts is null ? null : new IdentifyContainersResponse { Verdicts = { verdicts } });
+            labels => Verdicts.GetValueOrDefault(labels.TaskId) ?? new ContainerVerdict());
+        return Task.FromResult(new IdentifyContainersResponse { Verdicts = { verdicts } });
     }
 
     private void RequireQuorum()

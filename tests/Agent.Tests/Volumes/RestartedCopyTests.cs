@@ -162,7 +162,7 @@ public sealed class RestartedCopyTests : IDisposable
             return Task.FromResult(true);
         }
 
-        public Task<AdmitTaskResponse?> AdmitAsync(AdmitTaskRequest request, CancellationToken cancellationToken)
+        public Task<AdmitTaskResponse> AdmitAsync(AdmitTaskRequest request, CancellationToken cancellationToken)
         {
             if (!HasQuorum)
             {
@@ -178,10 +178,10 @@ public sealed class RestartedCopyTests : IDisposable
                 response.Updates.Add(new IdentityUpdate { Volume = "data", Previous = found, Next = next });
             }
 
-            return Task.FromResult<AdmitTaskResponse?>(response);
+            return Task.FromResult(response);
         }
 
-        public Task<IdentifyContainersResponse?> IdentifyAsync(
+        public Task<IdentifyContainersResponse> IdentifyAsync(
             IdentifyContainersRequest request, CancellationToken cancellationToken) =>
             throw new NotSupportedException();
     }

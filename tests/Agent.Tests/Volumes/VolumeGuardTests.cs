@@ -265,20 +265,6 @@ public sealed class VolumeGuardTests : IDisposable
         Assert.Equal(["volume data was in use by container backup too when the task started"], _reports[^1].Warnings);
     }
 
-    [Fact]
-    public void UnderAnOlderManager_TheAgentGoesByItsOwnTasks()
-    {
-        _engine.Verdicts = null;
-        _engine.Containers.Add(TaskContainer("replica"));
-        _local["replica"] = LocalTaskState.Stopping;
-        AssertWaits("container replica is still stopping");
-
-        _local["replica"] = LocalTaskState.Active;
-        Pass(3);
-
-        Assert.True(HasStarted);
-    }
-
     private TaskGuard GuardOf(Mount mount)
     {
         _ = _guard.RunAsync(_engine, _session.Token);

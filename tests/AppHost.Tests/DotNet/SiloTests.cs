@@ -100,24 +100,6 @@ public sealed class SiloTests : ModelTest
     }
 
     [Fact]
-    public async Task OlderManagers_GetNoLabelThatTheyRefuse()
-    {
-        var orleans = Builder.AddOrleans("orleans").WithClustering(Builder.AddRedis("redis"));
-        AddProject("silo").WithReference(orleans);
-        AddProject("both").WithHttpEndpoint().WithReference(orleans);
-        var (project, _) = await PublishAsync();
-        var description = new NodeDescription { Hostname = "old", Capabilities = { "environments" } };
-        var manager = new Node { Role = NodeRole.Manager, Description = description };
-        new KeyRings(project, nextActivation: null).Mount("both", [], running: null);
-
-        var warnings = new OlderManagers(project, [manager]).Fit([]);
-
-        Assert.Equal(3, warnings.Count);
-        Assert.DoesNotMatch("accepts|address-env|key-directory", project.ToString());
-        Assert.Equal("8081 8080", $"{Label(project.Root, "silo", "ready")} {Label(project.Root, "both", "ready")}");
-    }
-
-    [Fact]
     public async Task OnlyProjects_GetTimeToStop()
     {
         Swarm.WithDomain("a.test").WithDashboard();

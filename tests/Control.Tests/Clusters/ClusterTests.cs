@@ -37,7 +37,7 @@ public sealed class ClusterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task BackupPolicy_NeedsAnRsaPublicKey_AndCapableManagers()
+    public async Task BackupPolicy_NeedsAnRsaPublicKey()
     {
         await CreateAsync();
         using RSA key = RSA.Create(2048), weak = RSA.Create();
@@ -50,25 +50,9 @@ public sealed class ClusterTests : IAsyncDisposable
         await InvalidAsync("between 1m and", () => UpdateAsync(s => s.BackupPolicy = new BackupPolicy { Interval = Minutes(0) }));
 
         await SetAsync(key.ExportSubjectPublicKeyInfoPem());
-        Assert.Contains("automatic backups", PromotionRules.AdmissionError(_world.Store.Current, []), StringComparison.Ordinal);
-        await _world.CreateAsync(new Node { Id = "n", Role = NodeRole.Manager, Spec = new() { DesiredRole = NodeRole.Manager }, Description = new() { Hostname = "old" } });
-        await SetAsync("");
-        Assert.Null(PromotionRules.AdmissionError(_world.Store.Current, []));
-        await RefusedAsync(UseCaseError.FailedPrecondition, "upgrade swarmd on old", () => SetAsync(key.ExportSubjectPublicKeyInfoPem()));
+        Assert.Empty((await SetAsync("")).Spec.BackupPolicy.PublicKey);
 
         Task<Cluster> SetAsync(string pem) => UpdateAsync(s => s.BackupPolicy = new BackupPolicy { PublicKey = pem });
-    }
-
-    [Fact]
-    public async Task LogLimitThatIsOff_KeepsOlderNodesFromBecomingManagers()
-    {
-        await CreateAsync();
-        Assert.Null(PromotionRules.AdmissionError(_world.Store.Current, []));
-
-        await UpdateAsync(spec => spec.DisableLogLimit = true);
-
-        var error = PromotionRules.AdmissionError(_world.Store.Current, []);
-        Assert.Contains("the log limit", error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -90,8 +74,6 @@ public sealed class ClusterTests : IAsyncDisposable
         var network = await _world.Networks.CreateAsync(wanted, Stop);
 
         Assert.Equal(isEncrypted, network.Spec.DriverConfig.Options.ContainsKey("encrypted"));
-        var error = PromotionRules.AdmissionError(_world.Store.Current, []);
-        Assert.Contains("encryption of all new networks", error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -33,9 +33,9 @@ public sealed class NodeFindingsTests
     }
 
     [Fact]
-    public void TimeoutAndOlderVersion_AreFindings_ButSkippedNodesAreNot() => Assert.Equal(
-        ["w1: node is connected, but its diagnostic checks timed out", "w2: not checked: older version"],
-        Of(With("w1", Outcome.Silent), With("w2", Outcome.OlderVersion), With("w3", Outcome.Engine), With("w4", Outcome.NotAsked)));
+    public void Timeout_IsAFinding_ButSkippedNodesAreNot() => Assert.Equal(
+        ["w1: node is connected, but its diagnostic checks timed out"],
+        Of(With("w1", Outcome.Silent), With("w3", Outcome.Engine), With("w4", Outcome.NotAsked)));
 
     [Fact]
     public void FaultOfAManager_IsNoFindingOfItsNodes()
@@ -83,8 +83,8 @@ public sealed class NodeFindingsTests
 
     [Fact]
     public void FindingOfManyNodes_IsReportedOnce() => Assert.Equal(
-        ["w10: not checked: older version; also on 9 other nodes"],
-        Of([.. Enumerable.Range(10, 10).Select(i => With($"w{i}", Outcome.OlderVersion))]));
+        ["w10: node is connected, but its diagnostic checks timed out; also on 9 other nodes"],
+        Of([.. Enumerable.Range(10, 10).Select(i => With($"w{i}", Outcome.Silent))]));
 
     private static IEnumerable<string> Of(params NodeExamination[] nodes) =>
         DoctorRun.Of([], nodes, [], DateTimeOffset.UnixEpoch).Select(f => $"{f.Hostname}: {f.Text}");

@@ -239,7 +239,7 @@ public sealed class NodeTests : IAsyncDisposable
         {
             Id = id,
             Spec = new NodeSpec { Annotations = new Annotations(), Membership = NodeSpec.Types.Membership.Accepted },
-            Description = new NodeDescription { Hostname = hostname, Engine = new EngineDescription() },
+            Description = new() { Hostname = hostname, Engine = new(), ProtocolLevel = ProtocolLevels.Current },
             Status = new NodeStatus { State = NodeStatus.Types.State.Ready },
             Certificate = new Certificate { Certificate_ = ByteString.Empty },
         };

@@ -16,18 +16,6 @@ public sealed class ClusterVolumeTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _world.DisposeAsync();
 
-    [Fact]
-    public async Task OlderManager_BlocksVolumesAndTheirServices()
-    {
-        await _world.CreateAsync(new Node { Id = "m1", Role = NodeRole.Manager, Description = new NodeDescription { Hostname = "old" } });
-        await RefusedAsync(UseCaseError.FailedPrecondition, "upgrade swarmd on old", () => _world.Volumes.CreateAsync(VolumeSamples.Spec(), Stop));
-        await RefusedAsync(UseCaseError.FailedPrecondition, "upgrade swarmd on old", () => MountAsync("data"));
-    }
-
-    [Fact]
-    public async Task OlderNode_CannotBecomeAManager_OnceAVolumeExists() =>
-        Assert.Contains("which volume data uses", PromotionRules.AdmissionError(await _world.CreateAsync(VolumeSamples.On(default)), []), StringComparison.Ordinal);
-
     [Theory]
     [InlineData("")]
     [InlineData("data-{{.Task.Slot}}")]

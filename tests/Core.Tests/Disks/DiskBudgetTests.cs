@@ -57,7 +57,7 @@ public sealed class DiskBudgetTests : IDiskReclaimer
 
         var error = await Assert.ThrowsAsync<DiskFullException>(() => ClaimAsync(DiskUse.Staging, 20));
         Assert.True(error.IsContended);
-        Assert.Contains("other operations need 20480 MiB", error.Message, StringComparison.Ordinal);
+        Assert.Contains("other operations need 20 GiB", error.Message, StringComparison.Ordinal);
         Assert.Equal(50 * GiB, _budget.UnclaimedBytes("/b"));
 
         move.Dispose();

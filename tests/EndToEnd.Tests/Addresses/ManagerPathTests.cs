@@ -142,26 +142,4 @@ public sealed class ManagerPathTests : AddressLabTest
         await second.Swarmd.RestartAsync();
         await RequireWorkingAsync();
     }
-
-    [Fact]
-    public async Task EarlierRelease_SharesASwarm_AndAnUpgradeKeepsItsAddresses()
-    {
-        var old = Environment.GetEnvironmentVariable("OLD_SWARMD");
-        Assert.SkipWhen(old is null, "needs OLD_SWARMD of release 8b273bb");
-        await StartHostsAsync(Uplink.TwoInterfaces, Uplink.TwoInterfaces, Uplink.TwoInterfaces);
-        Host[] earlier = [Hosts[0], Hosts[2]];
-        Hosts[0].Swarmd.Program = old!;
-        Hosts[2].Swarmd.Program = old!;
-        await Swarm.CreateAsync(managers: 2);
-        await RequireWorkingAsync();
-
-        foreach (var host in earlier)
-        {
-            host.Swarmd.Program = Lab.Options.Swarmd;
-            await host.Swarmd.RestartAsync();
-            await RequireWorkingAsync();
-        }
-
-        Assert.Equal(Hosts.Select(host => host.Address), (await Swarm.NodesAsync()).Select(n => n.Status.Addr).Order());
-    }
 }

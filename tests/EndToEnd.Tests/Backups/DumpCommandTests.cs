@@ -1,3 +1,4 @@
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Lab.Engines;
 using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.Harness;
@@ -100,7 +101,7 @@ public sealed class DumpCommandTests : BackupLabTest
         await Node.Swarmd.StartAsync();
         await Wait.UntilAsync(
             "the new agent has registered",
-            async () => (await Swarm.NodesAsync()).Single().Description.Capabilities.Contains("dump-contents"));
+            async () => (await Swarm.NodesAsync()).Single().Description.ProtocolLevel == ProtocolLevels.Current);
 
         await AssertRestoresAsync(piped);
         await DeployAsync(Project("swarmorleans.backup: postgres"));

@@ -87,41 +87,6 @@ public sealed class EmailTests : IDisposable
         Assert.DoesNotContain("hunter2", steady.Log + swarm["m1"].Log);
     }
 
-    [Fact]
-    [Trait(Tier.Trait, Tier.Extended)]
-    public async Task EarlierManager_RefusesTheChannel_AndAfterADowngradeReportsItAndKeepsItsMessages()
-    {
-        var earlier = Environment.GetEnvironmentVariable("OLD_SWARMD");
-        Assert.SkipWhen(earlier is null, "needs OLD_SWARMD of release 2d6ab24");
-        await using var swarm = await StartSwarmAsync(earlier);
-        await using var server = new MailServer("smtps", _trusted);
-        await server.StartAsync();
-        var refused = await swarm.TryAsync(["notify", "add", "mail", server.Url, .. Addresses]);
-        Assert.Contains("cannot use notifications by email", refused.StandardError);
-
-        await ChangeProgramAsync(swarm, BuiltPrograms.Swarmd);
-        await swarm.UntilAsync("the manager takes the channel", async () =>
-            (await TryAddAsync(swarm, "mail", server.Url, MailServer.Password)).IsSuccess);
-        await ChangeProgramAsync(swarm, earlier!);
-        await swarm.DoAsync("service", "create", "--name", "web", "--image", "x", "--command", "/bin/false");
-        await UntilListedAsync(swarm, "cannot connect to the receiver");
-        Assert.Contains("notification channel mail fails", (await swarm.TryAsync("status")).StandardOutput);
-        Assert.False((await swarm.TryAsync("notify", "test", "mail")).IsSuccess);
-        Assert.Empty(server.Emails);
-
-        await ChangeProgramAsync(swarm, BuiltPrograms.Swarmd);
-        await UntilMailedAsync(swarm, server, "CRITICAL: service web");
-        Assert.True((bool)server.Emails[0]["login"]!);
-    }
-
-    private static async Task ChangeProgramAsync(TestSwarm swarm, string swarmd)
-    {
-        await swarm["m1"].StopAsync();
-        swarm.Swarmd = swarmd;
-        swarm.Restart("m1");
-        await swarm.UntilReadyAsync(1);
-    }
-
     private static async Task AddAsync(TestSwarm swarm, string name, string url, string password = MailServer.Password)
     {
         var result = await TryAddAsync(swarm, name, url, password);

@@ -45,34 +45,4 @@ public sealed class NodePathTests : TrafficLabTest
         await Hosts[0].UntilPrintsAsync("swarmctl doctor || true", "configured address 10.232.0.77");
         Assert.DoesNotContain("allow UDP", await Hosts[0].ShellAsync("swarmctl doctor || true"));
     }
-
-    [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public async Task Upgrade_KeepsThePaths_AndEncryptsOnlyWhenItIsComplete(int first)
-    {
-        var old = Environment.GetEnvironmentVariable("OLD_SWARMD") ?? "";
-        Assert.SkipWhen(old.Length == 0, "needs OLD_SWARMD");
-        await StartAsync(new LabOptions { Hosts = 2, Swarmd = old }, TrafficTools);
-        await DeployAsync();
-
-        await UnderLoadAsync(async () =>
-        {
-            await UpgradeAsync(Hosts[first]);
-            Assert.Contains("upgrade", await Hosts[0].ShellFailsAsync(TurnOn));
-            await UpgradeAsync(Hosts[1 - first]);
-            await Hosts[0].ShellAsync(TurnOn);
-        });
-
-        Assert.Empty(await ReadableAsync(UntilServesAsync));
-    }
-
-    private async Task UpgradeAsync(Host host)
-    {
-        host.Swarmd.Program = BuiltPrograms.Swarmd;
-        await host.Swarmd.RestartAsync();
-        await Wait.UntilAsync(
-            $"{host} has registered",
-            async () => (await Swarm.NodeAsync(host)).Description.Capabilities.Contains("encrypt-traffic"));
-    }
 }

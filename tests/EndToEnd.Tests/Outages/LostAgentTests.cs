@@ -50,32 +50,6 @@ public sealed class LostAgentTests : OutageTest
         Assert.Equal(new ProbeMachineResponse { Probes = 1 }, await ProbeAsync());
     }
 
-    [Fact]
-    public async Task WithAnOlderAgent_EveryNodeDropsTheTask_WhenItsNodeIsDown()
-    {
-        var old = Environment.GetEnvironmentVariable("OLD_SWARMD");
-        Assert.SkipWhen(old is null, "OLD_SWARMD is not set");
-        await StartAsync(new LabOptions());
-        await Hosts[2].Swarmd.Process.StopAsync();
-        await Hosts[2].Swarmd.DeleteStateAsync();
-        await Swarm.CtlAsync("node", "rm", "--force", "h2");
-        Hosts[2].Swarmd.Program = old;
-        await Swarm.JoinAsync(Hosts[2]);
-        await DeployOnVictimAsync();
-        using var connection = await ConnectToReplicaAsync(Victim);
-
-        await LoseAgentAsync();
-
-        await Survivor.UntilPrintsAsync(Call("h0"), "failed");
-        await Survivor.UntilPrintsAsync(Call("h2"), "failed");
-        await ReplaceAsync();
-        await AssertIsResetAsync(connection);
-        await Client.UntilReachesAsync("h2:8080");
-        Assert.DoesNotContain("may still use the lost task", Survivor.Swarmd.Process.Log);
-
-        static string Call(string host) => $"curl -sfm 5 {host}:8080/cgi-bin/who || echo failed";
-    }
-
     private static Task<SocketException> AssertIsResetAsync(Socket connection) =>
         Assert.ThrowsAsync<SocketException>(async () =>
         {

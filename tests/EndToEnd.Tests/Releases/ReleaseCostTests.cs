@@ -5,10 +5,7 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 
 namespace SwarmOrleans.Tests.EndToEnd;
 
-/// <summary>
-/// What releases cost the visitors of three hosts. Only the progress deadline is shorter than the default. OLD_SWARMD
-/// and OLD_SWARMCTL are those of 0.5.0.
-/// </summary>
+/// <summary>What releases cost the visitors of three hosts. Only the progress deadline is shorter than usual.</summary>
 [Trait(Tier.Trait, Tier.Extended)]
 public sealed class ReleaseCostTests : LabTest
 {
@@ -38,23 +35,16 @@ public sealed class ReleaseCostTests : LabTest
                 swarmorleans.update-progress-deadline: 45s
         """;
 
-    private string _swarmctl = "swarmctl";
     private int _replicas = 1;
     private int _version;
 
     [Theory]
     [InlineData("nothing", 1)]
     [InlineData("the leader is killed", 2)]
-    [InlineData("a node is older", 1)]
     public async Task BadRelease_CostsSecondsOfErrors(string besides, int replicas)
     {
         _replicas = replicas;
-        await StartShopAsync(managers: besides == "a node is older" ? 1 : 3, BuiltPrograms.Swarmd);
-        if (besides == "a node is older")
-        {
-            await ReplaceAsync(Hosts[2], Older("OLD_SWARMD"));
-        }
-
+        await StartShopAsync();
         await OpenShopAsync();
         var costs = new List<(int Seconds, int Limit)>();
         foreach (var fault in (string[])["fails", "closes", "hangs"])
@@ -79,36 +69,18 @@ public sealed class ReleaseCostTests : LabTest
     public async Task TwentyGoodReleases_FailNoPageOrScript()
     {
         _replicas = 2;
-        _swarmctl = Older("OLD_SWARMCTL");
-        await StartShopAsync(managers: 3, Older("OLD_SWARMD"));
+        await StartShopAsync();
         await OpenShopAsync();
-        var before = await ReleaseManyAsync("0.5.0", 5);
-        foreach (var host in Hosts)
-        {
-            await ReplaceAsync(host, BuiltPrograms.Swarmd);
-        }
 
-        _swarmctl = "swarmctl";
-        await UntilServedAsync();
-        var now = await ReleaseManyAsync("this build", 20);
-
-        Write($"the median release takes {now.Median / before.Median:F2} times as long");
-        Assert.Empty(now.Errors);
+        Assert.Empty(await ReleaseManyAsync(20));
     }
 
     private static void Write(string text) => TestContext.Current.TestOutputHelper?.WriteLine(text);
 
-    private static string Older(string variable)
-    {
-        var path = Environment.GetEnvironmentVariable(variable);
-        Assert.SkipWhen(path is null, $"needs {variable} of 0.5.0");
-        return path!;
-    }
-
-    private async Task StartShopAsync(int managers, string swarmd)
+    private async Task StartShopAsync()
     {
         var node = new LabImage("node") { Programs = ["busybox", "node"] };
-        await StartAsync(new LabOptions { Managers = managers, Images = [node], Swarmd = swarmd }, "node", "curl");
+        await StartAsync(new LabOptions { Managers = 3, Images = [node] }, "node", "curl");
         await Client.WriteAsync("shop/compose.yaml", Project);
     }
 
@@ -118,8 +90,8 @@ public sealed class ReleaseCostTests : LabTest
         var login = Path.Combine(Lab.Directory, "ana");
         await Swarm.CtlAsync("login", "create", "ana", "--directory", login);
         var managers = string.Join(' ', Hosts.Take(Lab.Options.Managers).Select(host => host.Address));
-        await Client.ShellAsync($"{_swarmctl} context create prod --use --login {login} {managers}");
-        await Client.UntilPrintsAsync($"{_swarmctl} node ls", " h2 ");
+        await Client.ShellAsync($"swarmctl context create prod --use --login {login} {managers}");
+        await Client.UntilPrintsAsync($"swarmctl node ls", " h2 ");
         await ReleaseAsync("");
         await UntilServedAsync();
     }
@@ -132,18 +104,7 @@ public sealed class ReleaseCostTests : LabTest
         }
     }
 
-    private async Task ReplaceAsync(Host host, string swarmd)
-    {
-        host.Swarmd.Program = swarmd;
-        await host.Swarmd.RestartAsync();
-        await Wait.UntilAsync(
-            $"{host} runs {swarmd}",
-            async () => NodeCapabilities.Standby.IsSupportedBy(await Swarm.NodeAsync(host))
-                == (swarmd == BuiltPrograms.Swarmd));
-        await Swarm.UntilReadyAsync(Hosts);
-    }
-
-    private async Task<(TimeSpan Median, ICollection<string> Errors)> ReleaseManyAsync(string name, int count)
+    private async Task<ICollection<string>> ReleaseManyAsync(int count)
     {
         await using var visitors = new PacedVisitors(Client, Hosts, "shop.test");
         var times = new List<TimeSpan>();
@@ -156,16 +117,16 @@ public sealed class ReleaseCostTests : LabTest
 
         await visitors.StopAsync();
         times.Sort();
-        Write($"{name}: {count} releases took {times[0].TotalSeconds:F1} to {times[^1].TotalSeconds:F1} s, median "
+        Write($"{count} releases took {times[0].TotalSeconds:F1} to {times[^1].TotalSeconds:F1} s, median "
             + $"{times[count / 2].TotalSeconds:F1}; {visitors.Errors.Count} of {visitors.Count} page loads failed");
-        return (times[count / 2], visitors.Errors);
+        return visitors.Errors;
     }
 
     private async Task<string> ReleaseAsync(string fault, Host? toKill = null)
     {
         var variables = $"VERSION={++_version} FAULT={fault} REPLICAS={_replicas}";
         var job = await Client.StartAsync(
-            $"up-{_version}", "sh", "-c", $"cd shop; {variables} exec {_swarmctl} compose up --no-push-local");
+            $"up-{_version}", "sh", "-c", $"cd shop; {variables} exec swarmctl compose up --no-push-local");
         if (toKill is not null)
         {
             await Wait.UntilAsync("a new task runs", () => job.Log.Contains("1 of 2", StringComparison.Ordinal));

@@ -28,13 +28,7 @@ public sealed class ProtectionTableTests : LabTest
     [Fact]
     public async Task NoRequestWithoutCredentials_ReachesTheApplication()
     {
-        var old = Environment.GetEnvironmentVariable("OLD_SWARMD");
-        Assert.SkipWhen(old is null, "needs OLD_SWARMD of a release without authentication");
-        await ServeOpenlyAsync(old!);
-        Assert.Contains("upgrade swarmd on h0", await Hosts[0].ShellFailsAsync(Update(isProtected: true)));
-        await UpgradeAsync(Hosts[0]);
-        Assert.Contains("refused with 403 on h1", await Hosts[0].ShellAsync(Update(isProtected: true) + " 2>&1"));
-        await DuringAsync("an upgrade", () => UpgradeAsync(Hosts[1]));
+        await ServeOpenlyAsync();
 
         await ProtectWithAsync("--env-add VERSION=2");
         await DuringAsync("a release", () => UntilAsync(State.Completed));
@@ -64,7 +58,7 @@ public sealed class ProtectionTableTests : LabTest
         kind => $"--route {kind.Host}:8080,plain-http{(isProtected ? $",{kind.Option}" : "")} "
             + $"--route {kind.Host}/tls,redirect=login.internal"));
 
-    private async Task ServeOpenlyAsync(string swarmd)
+    private async Task ServeOpenlyAsync()
     {
         var script = RouteClient.Script("guarded.js");
         var image = new LabImage("app")
@@ -73,7 +67,7 @@ public sealed class ProtectionTableTests : LabTest
             Files = [script, .. Modules.Select(name => $"/usr/share/nodejs/{name}").Where(Directory.Exists)],
             Instructions = [$"CMD [\"/bin/node\", \"{script}\"]", "ENV LEAKS=/leaks"],
         };
-        await StartAsync(new LabOptions { Hosts = 2, Swarmd = swarmd, Images = [image] }, "node");
+        await StartAsync(new LabOptions { Hosts = 2, Images = [image] }, "node");
         await Hosts[0].ShellAsync($"""
             set -e
             touch {Leaks}

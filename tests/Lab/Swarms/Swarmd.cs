@@ -89,7 +89,6 @@ public sealed class Swarmd
     /// <summary>Replaces the state directory with another host's, as a snapshot of that machine has it.</summary>
     public async Task CopyStateAsync(Host original)
     {
-        ArgumentNullException.ThrowIfNull(original);
         var archive = Path.Combine(_host.Directory, "state.tar");
         await original.Swarmd.Process.FreezeAsync();
         var packed = await original.TryAsync(

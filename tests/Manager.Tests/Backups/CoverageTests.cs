@@ -200,19 +200,6 @@ public sealed class CoverageTests
     }
 
     [Fact]
-    public async Task OlderNode_IsNotGivenBindMounts()
-    {
-        await DeployAsync(Spec("web", "/shop/data"));
-
-        await _world.ChangeNodeAsync("a", n => n.Description.Capabilities.Remove(NodeCapabilities.BindBackups.Name));
-
-        var refusal = Assert.Throws<UseCaseException>(() => BackupCommands.For(_world.View, Units, new(), default));
-        Assert.Contains("upgrade its swarmd", refusal.Message);
-        var capabilities = _world.View.Find<Node>("a")!.Description.Capabilities;
-        Assert.Contains("bind mounts", PromotionRules.AdmissionError(_world.View, capabilities));
-    }
-
-    [Fact]
     public void RepositoryOfAPath_NeverChanges() =>
         Assert.Equal("binds/srv-shop-site-conf-3089bd30b6e41fe2", BackupUnits.RepositoryOf("/srv/shop//site.conf"));
 

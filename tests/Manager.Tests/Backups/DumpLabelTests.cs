@@ -30,20 +30,15 @@ public sealed class DumpLabelTests
         Assert.Equal(source, Dumped().Volume);
         Assert.Empty(Dumped().Exclusion);
         Assert.Empty(LabelWarnings.Of(_world.View, spec));
-        Assert.Contains(NodeCapabilities.BackupPresets, NodeCapabilities.AddedBy(null, spec));
     }
 
     [Fact]
-    public async Task Preset_QuotesPaths_AndNeedsANodeThatChecksTheClosingLine()
+    public async Task Preset_QuotesPaths()
     {
         var spec = BoundProject.Spec("db", "data", "postgres");
         spec.Task.Container.Mounts[0].Target = "/it's $(x)";
         await _world.DeployAsync(spec);
         Assert.StartsWith(@"set -- dump '+/it'\''s $(x)'", Plan().Command);
-
-        await _world.ChangeNodeAsync("a", node => node.Description.Capabilities.Remove("backup-presets"));
-
-        Assert.Contains("upgrade its swarmd", Assert.Throws<UseCaseException>(Plan).Message);
 
         BackupCommand Plan() => BackupCommands.For(_world.View, [Dumped()], new BackupSettings(), _world.Now);
     }
@@ -60,7 +55,6 @@ public sealed class DumpLabelTests
         var error = Assert.Throws<UseCaseException>(() => BackupLabels.Validate(spec));
 
         Assert.StartsWith($"label {label}: {rule}", error.Message);
-        Assert.Contains(NodeCapabilities.DumpContents, NodeCapabilities.AddedBy(null, spec));
     }
 
     [Theory]

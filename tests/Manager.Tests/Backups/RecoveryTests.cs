@@ -384,7 +384,8 @@ public sealed class RecoveryTests
     {
         var restore = RestoreOf(volume).Clone();
         restore.Snapshot = new BackupSnapshot { Mode = mode, Time = new Timestamp() };
-        var transaction = new StoreTransaction().Update(VolumeRestores.Installed(restore));
+        restore.Stage = mode == BackupMode.Command ? Stage.Loading : Stage.Done;
+        var transaction = new StoreTransaction().Update(restore);
         foreach (var claim in restore.ClaimsIn(_world.View))
         {
             transaction.Update(new VolumeClaim(claim) { NodeId = restore.TargetNodeId, TaskId = "" });

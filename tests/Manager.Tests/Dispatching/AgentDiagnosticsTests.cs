@@ -29,7 +29,9 @@ public sealed class AgentDiagnosticsTests : IDisposable
         _world.Core.ReportDiagnostics(DispatcherWorld.NodeId, "another order", new NodeExamination { Version = "0" });
         _world.Core.ReportDiagnostics(DispatcherWorld.NodeId, message.Examination.Id, new NodeExamination { Version = "1" });
         _world.Pass(0);
-        Assert.Equal([(DispatcherWorld.NodeId, Outcome.Examined, "1"), ("old", Outcome.OlderVersion, "")], (await asked).Select(e => (e.NodeId, e.Outcome, e.Version)));
+        Assert.Equal(
+            [(DispatcherWorld.NodeId, Outcome.Examined, "1"), ("old", Outcome.Engine, "")],
+            (await asked).Select(e => (e.NodeId, e.Outcome, e.Version)));
         Assert.Same(await asked, await again);
 
         // Nothing of it is left for the next messages.

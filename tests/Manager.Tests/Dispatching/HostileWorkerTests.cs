@@ -52,8 +52,9 @@ public sealed class HostileWorkerTests : IAsyncDisposable
         using var worker = _api.CreateHttpClient("n1", NodeRole.Worker);
         using var channel = GrpcChannel.ForAddress(worker.BaseAddress!, new GrpcChannelOptions { HttpClient = worker });
         var loops = Loops().Select(l => l.RunAsync(1, _life.Token)).Append(_api.Dispatcher.RunAsync(_life.Token)).ToList();
+        var description = new NodeDescription { Hostname = "n1", ProtocolLevel = ProtocolLevels.Current };
         using var session = new Dispatcher.DispatcherClient(channel).Session(
-            new SessionRequest { Description = new NodeDescription { Hostname = "n1" } }, cancellationToken: _life.Token);
+            new SessionRequest { Description = description }, cancellationToken: _life.Token);
         Assert.True(await session.ResponseStream.MoveNext(_life.Token));
         var id = session.ResponseStream.Current.SessionId;
         string[] known = [id, id, id, id, "n1", "n2", "m1", "t1", "t2", "s1", "net", "web", "10.0.0.5", "cluster1"];

@@ -48,16 +48,14 @@ public sealed class NodeConditionTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true, true, "EngineUnresponsive DiskPressure")]
-    [InlineData(true, false, "DiskPressure")]
-    [InlineData(false, false, "")]
-    public void Registration_KeepsWhatStillHolds_WithItsStart(bool reports, bool isEngineAway, string expected)
+    [InlineData(true, "EngineUnresponsive DiskPressure")]
+    [InlineData(false, "DiskPressure")]
+    public void Registration_KeepsWhatStillHolds_WithItsStart(bool isEngineAway, string expected)
     {
         var engine = new NodeCondition { Type = Type.EngineUnresponsive };
         var stored = ConditionChanges.Next([], [Disk("9 free"), engine], DateTimeOffset.UnixEpoch)!;
         var node =
             new Node { Description = new NodeDescription(), Status = new NodeStatus { Conditions = { stored } } };
-        node.Description.Capabilities.Add(reports ? NodeCapabilities.Conditions.Name : "exec");
         var kept = ConditionChanges.AtRegistration(node, isEngineAway ? engine : null, DateTimeOffset.MaxValue);
         Assert.Equal(expected, string.Join(' ', kept.Select(c => c.Type)));
         Assert.All(kept, c => Assert.Equal(new Timestamp(), c.Since));

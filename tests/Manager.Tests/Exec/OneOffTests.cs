@@ -35,7 +35,7 @@ public sealed class OneOffTests
         var nodes = _world.View.All<Node>().Select(n => n.Id).Order().ToList();
         foreach (var id in nodes.SkipLast(1))
         {
-            await _world.ChangeNodeAsync(id, n => n.Description.Capabilities.Remove(NodeCapabilities.ExecEnabled.Name));
+            await _world.ChangeNodeAsync(id, n => ProtocolLevels.Advertise(n.Description, allowsExec: false));
         }
 
         Assert.Equal(nodes[^1], (await RunAsync(null)).NodeId);
@@ -65,8 +65,11 @@ public sealed class OneOffTests
         Assert.All(["web.2", $"web.{second.NodeId}", $"web.2.{second.Id}", second.Id, second.Id[..8]], target => Assert.Equal(second.Id, ExecTargets.TaskOf(_world.View, target).Id));
         Assert.All(["web.3", "web.", "other", ".", second.Id[..2]], target => Assert.Throws<UseCaseException>(() => ExecTargets.TaskOf(_world.View, target)));
 
-        await _world.ChangeNodeAsync(first.NodeId, n => n.Description.Capabilities.Clear());
-        Assert.Contains("stock Docker engine or an older swarmd", Assert.Throws<UseCaseException>(() => ExecTargets.RequireSupport(_world.View, first.NodeId)).Message, StringComparison.Ordinal);
+        await _world.ChangeNodeAsync(first.NodeId, n => n.Description.IsEngine = true);
+        Assert.Contains(
+            "stock Docker engine",
+            Assert.Throws<UseCaseException>(() => ExecTargets.RequireSupport(_world.View, first.NodeId)).Message,
+            StringComparison.Ordinal);
     }
 
     private async Task<SwarmTask> RunAsync(string? slot)

@@ -88,22 +88,6 @@ public sealed class ImageExpiryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Image_DoesNotExpire_WhileAManagerIsOlder()
-    {
-        await _test.CreateAsync(new SwarmOrleans.Contracts.Node
-        {
-            Id = "old",
-            Role = NodeRole.Manager,
-            Spec = new NodeSpec { DesiredRole = NodeRole.Manager },
-            Description = new NodeDescription { Capabilities = { NodeCapabilities.ImageStore.Name } },
-        });
-
-        await PushAsync("a");
-
-        Assert.Null(Assert.Single(View.All<StoredImage>()).Expiry);
-    }
-
-    [Fact]
     public async Task PushAtTheQuota_RemovesTheLongestUnused_AndOneThatCannotFitRemovesNone()
     {
         await DeployAsync("a", "b", "c");

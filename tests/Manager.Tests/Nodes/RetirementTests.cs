@@ -183,7 +183,7 @@ public sealed class RetirementTests
     }
 
     [Fact]
-    public async Task LastManager_AnOlderManager_AndAnotherRetirement_RefuseIt()
+    public async Task LastManager_AndAnotherRetirement_RefuseIt()
     {
         _world.Promote("a");
         Assert.Contains("last manager", await RefusalAsync(force: true));
@@ -191,9 +191,6 @@ public sealed class RetirementTests
         _world.Promote("b");
         await _world.Retirements.BeginAsync(new() { NodeId = "c" }, Stop);
         Assert.Contains("c is being retired", await RefusalAsync());
-
-        await Swarm.ChangeNodeAsync("b", n => n.Description.Capabilities.Remove(NodeCapabilities.Maintenance.Name));
-        Assert.Contains("upgrade swarmd on b", await RefusalAsync());
     }
 
     [Fact]

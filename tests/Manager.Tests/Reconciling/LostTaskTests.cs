@@ -162,21 +162,6 @@ public sealed class LostTaskTests
     }
 
     [Fact]
-    public async Task UnderAnOlderManager_ItIsStoppedAtOnce()
-    {
-        await _world.ChangeNodeAsync("c", node =>
-        {
-            node.Role = NodeRole.Manager;
-            node.Description.Capabilities.Remove(NodeCapabilities.VolumeGuard.Name);
-        });
-
-        await LoseAsync(_ => { });
-
-        Assert.Equal(TaskState.Shutdown, First.DesiredState);
-        Assert.False(First.Lost);
-    }
-
-    [Fact]
     public async Task AfterAnOutage_PreferWaitsForTheNode_UntilTheWaitIsEnded()
     {
         await _world.DeployAsync(ClaimWorld.Spec("db", "data"));

@@ -18,7 +18,8 @@ public sealed class SlowReaderTests
         await api.StartAsync(Stop);
         var worker = api.Connect("n1", NodeRole.Worker);
         var dispatcher = new Dispatcher.DispatcherClient(worker);
-        using var session = dispatcher.Session(new SessionRequest { Description = new NodeDescription { Hostname = "n1" } }, cancellationToken: Stop);
+        var description = new NodeDescription { Hostname = "n1", ProtocolLevel = ProtocolLevels.Current };
+        using var session = dispatcher.Session(new() { Description = description }, cancellationToken: Stop);
         Assert.True(await session.ResponseStream.MoveNext(Stop));
         var broker = new LogBroker.LogBrokerClient(worker);
         using var subscriptions = broker.ListenSubscriptions(new ListenSubscriptionsRequest(), cancellationToken: Stop);

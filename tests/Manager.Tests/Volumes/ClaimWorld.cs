@@ -13,6 +13,7 @@ using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Tables;
 using SwarmOrleans.Store.Trying;
+using SwarmOrleans.Testing;
 
 namespace SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
 
@@ -199,16 +200,6 @@ internal sealed class ClaimWorld : IVolumeAgents
         CancellationToken cancellationToken) =>
         throw new NotSupportedException("the simulation covers copying");
 
-    public Task<IStagedVolume> CopyAsync(
-        string sourceNodeId,
-        string targetNodeId,
-        string volume,
-        long neededBytes,
-        bool overwrite,
-        Action<int> progress,
-        CancellationToken cancellationToken) =>
-        throw new NotSupportedException("the simulation covers copying");
-
     private static Node NodeOf(string id) => new()
     {
         Id = id,
@@ -219,14 +210,18 @@ internal sealed class ClaimWorld : IVolumeAgents
             Hostname = id,
             Engine = new EngineDescription { EngineVersion = "28" },
             Resources = new Resources { MemoryBytes = 1 << 30 },
-
-            // These agents answer no prefetch, for which an update would wait.
-            Capabilities = { NodeCapabilities.All.Except([NodeCapabilities.ImagePrefetch]).Select(c => c.Name) },
+            Capabilities = { FrozenCapabilities.Of(allowsExec: true) },
         },
     };
 
     private void Obey(SwarmTask task)
     {
+        if (Pulls.Answered(task) is { } pulled)
+        {
+            Commit(new StoreTransaction().Update(pulled));
+            return;
+        }
+
         var goal = !task.IsWanted() ? TaskState.Shutdown : task.Observed() == TaskState.Assigned && Rejects(task) ? TaskState.Rejected : task.DesiredState;
         if (goal == TaskState.Running && Completes(task))
         {

@@ -150,35 +150,6 @@ public sealed class CopyIdentityTests
     }
 
     [Fact]
-    public async Task UnderAnOlderManager_NothingIsStored_AndTheAgentReportsAgain()
-    {
-        var world = new GuardWorld();
-        await world.Swarm.ChangeNodeAsync("c", node =>
-        {
-            node.Role = NodeRole.Manager;
-            node.Description.Capabilities.Remove(NodeCapabilities.VolumeGuard.Name);
-        });
-        await world.Swarm.DeployAsync(ClaimWorld.Spec("db", GuardWorld.Data));
-
-        Assert.Equal("a", await world.AdmitAsync());
-        var inventory = new VolumeInventory { Local = { GuardWorld.Data }, HasIdentities = true };
-        Assert.Equal(
-            new LocalVolumeResponse { AwaitsUpgrade = true },
-            await world.Swarm.Catalog.ReportAsync("a", inventory, Token));
-        Assert.Null(world.Disks["a"]);
-    }
-
-    [Fact]
-    public async Task OnceAVolumeHasAnIdentity_AnOlderNodeCannotBecomeAManager()
-    {
-        var world = await GuardWorld.StartAsync(VolumeAffinity.Prefer);
-        var older = NodeCapabilities.All.Where(c => c != NodeCapabilities.VolumeGuard).Select(c => c.Name).ToList();
-
-        Assert.Contains(
-            "the volume guard", PromotionRules.AdmissionError(world.View, older), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task TaskThatShouldNotRun_OrIsAnotherNodes_IsNotAdmitted()
     {
         var world = await GuardWorld.StartAsync(VolumeAffinity.Prefer);

@@ -96,7 +96,8 @@ internal sealed class GuardWorld
         await Swarm.SettleAsync();
         if (type == OperationType.Move)
         {
-            Swarm.Commit(OperationWrites.BeforeInstall(View, operation, Data));
+            StagedCopy staged = new(Data, new Dictionary<string, string>(), Disks.GetValueOrDefault(target));
+            Swarm.Commit(MoveSwaps.BeforeSwap(View, new VolumeOperation(operation) { Swap = new() }, [staged]));
             var mark = CopyIdentities.SupersededBy(View, operation, Data)!;
             Disks[operation.SourceNodeId] = new CopyIdentity(Disks[operation.SourceNodeId])
             {

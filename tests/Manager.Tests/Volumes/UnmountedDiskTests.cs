@@ -160,15 +160,6 @@ public sealed class UnmountedDiskTests
         Assert.Equal("a=Claimed", world.Swarm.Copies(DiskWorld.Bind));
     }
 
-    [Fact]
-    public async Task EarlierManager_IsNotAdmitted_OnceADiskIsRecorded()
-    {
-        var world = await StartAsync();
-        var earlier = NodeCapabilities.All.Except([NodeCapabilities.MountGuard]).Select(c => c.Name).ToList();
-
-        Assert.Contains("unmounted disks", PromotionRules.AdmissionError(world.Swarm.View, earlier));
-    }
-
     private static async Task<DiskWorld> StartAsync()
     {
         var world = new DiskWorld(DiskWorld.Bind);

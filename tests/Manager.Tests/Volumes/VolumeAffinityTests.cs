@@ -224,17 +224,13 @@ public sealed class VolumeAffinityTests
     }
 
     [Fact]
-    public async Task Upgrade_WritesNothingUntilTheLastManager_ThenAdoptsRunningTasks_AndAdmitsNoOldManager()
+    public async Task TasksThatRunWithoutClaims_AreAdopted()
     {
-        await _world.ChangeNodeAsync("a", n => (n.Role, n.Description) = (NodeRole.Manager, new NodeDescription { Hostname = "a" }));
         await _world.DeployAsync(Spec("db", "data"));
-        await Assert.ThrowsAsync<UseCaseException>(() => _world.ReportAsync("b", "data"));
-        Assert.False(_world.View.LocalVolumes.HasRows);
-        Assert.Null(PromotionRules.AdmissionError(_world.View, []));
+        var claim = Assert.Single(_world.View.All<VolumeClaim>());
+        _world.Commit(new StoreTransaction().Remove(claim));
 
-        await _world.ChangeNodeAsync("a", n => n.Description.Capabilities.Add(NodeCapabilities.LocalVolumes.Name));
-        Assert.Equal(_world.NodesOf("db"), Assert.Single(_world.View.All<VolumeClaim>()).NodeId);
-        Assert.Contains("volume claims", PromotionRules.AdmissionError(_world.View, []), StringComparison.Ordinal);
+        Assert.Equal(claim.NodeId, Assert.Single(ClaimWrites.Missing(_world.View)).NodeId);
     }
 
     [Fact]

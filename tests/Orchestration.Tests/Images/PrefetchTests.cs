@@ -11,11 +11,11 @@ namespace SwarmOrleans.Tests.Unit.Images;
 /// <summary>Pull before stop (UPD-20).</summary>
 public sealed class PrefetchTests
 {
-    private readonly ServiceWorld _world = new(replicas: 2, configure: spec => spec.Update = new UpdateConfig { Parallelism = 1 });
+    private readonly ServiceWorld _world =
+        new(replicas: 2, configure: spec => spec.Update = new UpdateConfig { Parallelism = 1 }) { PullsImages = false };
 
     public PrefetchTests()
     {
-        _world.Nodes.Values.ToList().ForEach(node => node.Description.Capabilities.AddRange(NodeCapabilities.All.Select(c => c.Name)));
         _world.Settle();
     }
 
@@ -113,6 +113,7 @@ public sealed class PrefetchTests
     public void StoredImageThatNoAgentCanRun_KeepsAGlobalServiceRunning(FailureAction action, State expected)
     {
         var world = new ServiceWorld(configure: spec => (spec.Global, spec.Update) = (new GlobalService(), new UpdateConfig { Parallelism = 1, FailureAction = action }));
+        world.Nodes.Values.ToList().ForEach(node => node.Description.IsEngine = true);
         world.Settle();
         world.Update(spec => spec.Task.Container.Image = SwarmImage.Prefix + "v2");
         world.Settle();
@@ -150,9 +151,9 @@ public sealed class PrefetchTests
     }
 
     [Fact]
-    public void AgentThatCannotPrefetch_IsUpdatedWithout()
+    public void StockEngine_IsUpdatedWithout()
     {
-        _world.Nodes.Values.ToList().ForEach(node => node.Description.Capabilities.Clear());
+        _world.Nodes.Values.ToList().ForEach(node => node.Description.IsEngine = true);
         Update();
 
         Assert.Equal("v2 v2", Images);

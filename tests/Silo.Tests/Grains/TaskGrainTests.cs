@@ -4,6 +4,7 @@ using SwarmOrleans.Control.Calls;
 using SwarmOrleans.GrainInterfaces;
 using SwarmOrleans.Silo.Grains;
 using SwarmOrleans.Silo.Lifecycle;
+using SwarmOrleans.Silo.Stats;
 using SwarmOrleans.Testing;
 
 namespace SwarmOrleans.Tests.Silo.Grains;
@@ -21,7 +22,7 @@ public sealed class TaskGrainTests : IAsyncLifetime, ITaskInspector
     public async ValueTask InitializeAsync()
     {
         _test = TestStore.Create(_time);
-        var node = Samples.NewNode("n1").With(n => n.Description.Capabilities.Add(NodeCapabilities.LiveTasks.Name));
+        var node = Samples.NewNode("n1");
         var web = Samples.NewService("web");
         await _test.CreateAsync(Samples.NewCluster(), node, web, Samples.NewTask(web, "t", TaskState.Running, "n1"));
         _cluster = await GrainCluster.StartAsync(2, _test.Store, _time, this);
@@ -76,7 +77,8 @@ public sealed class TaskGrainTests : IAsyncLifetime, ITaskInspector
         var answer = new TaskCompletionSource();
         _answer = answer.Task;
         var waiting = HundredAsync(reader);
-        await _cluster.Grains.GetGrain<INodeUsageGrain>("n1").AddAsync(null, [new("t", new(0, 7, 9), 0)]);
+        await _cluster.Grains.GetGrain<INodeUsageShardGrain>(NodeUsageShard.KeyOf("n1"))
+            .AddAsync([new("n1", null, [new("t", new(0, 7, 9), 0)])]);
         answer.SetException(new NodeStreamException("node n1 is not responding"));
 
         Assert.All(
@@ -102,7 +104,8 @@ public sealed class TaskGrainTests : IAsyncLifetime, ITaskInspector
         }
 
         var samples = _test.Store.Current.Tasks.OfService("many").Select(t => new TaskSample(t.Id, new(0, 1, 1), 0));
-        await _cluster.Grains.GetGrain<INodeUsageGrain>("n1").AddAsync(null, [.. samples]);
+        await _cluster.Grains.GetGrain<INodeUsageShardGrain>(NodeUsageShard.KeyOf("n1"))
+            .AddAsync([new("n1", null, [.. samples])]);
         await _cluster.Grains.GetGrain<IServiceUsageGrain>("many").AddAsync([.. samples], []);
 
         Assert.Equal(0, await TaskGrainsAsync());

@@ -50,21 +50,12 @@ public sealed class UsageGrainTests(OneSilo silo) : IClassFixture<OneSilo>
     }
 
     [Fact]
-    public async Task ReportFromAManagerOfAnEarlierRelease_ReachesTheNodesShard()
-    {
-        await Grains.GetGrain<INodeUsageGrain>("n5").AddAsync(new UsagePoint(0, 700, 0), []);
-
-        var shard = Grains.GetGrain<INodeUsageShardGrain>(NodeUsageShard.KeyOf("n5"));
-        Assert.Equal(700, (await shard.GetCurrentAsync("n5")).Total?.NanoCpus);
-    }
-
-    [Fact]
     public async Task Requests_CountForTheirRoute_AndForTheCurrentCanaryOnly()
     {
         var shop = Samples.NewService("shop").With(s => s.Spec.Routes.Add(new ServiceRoute { Host = "shop.test" }));
         await silo.Test.CreateAsync(
             shop.With(s => s.Canary = new CanaryStatus { SpecVersion = 7 }),
-            Samples.NewNode("n4").With(n => n.Description.Capabilities.Add(NodeCapabilities.Routes.Name)),
+            Samples.NewNode("n4"),
             new IngressConfig { Id = IngressConfig.RowId, Spec = new() { Enabled = true } });
         static RequestCounts Counts(ulong canary, string route = "shop.test") =>
             new() { ServiceId = "shop", Route = route, CanaryId = canary, Requests = 30, Errors = 15, LatencyBuckets = { 0, 0, 0, 30, new ulong[12] } };

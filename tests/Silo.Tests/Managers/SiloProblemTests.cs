@@ -33,22 +33,6 @@ public sealed class SiloProblemTests
         Assert.Equal(HealthCheckResponse.Types.ServingStatus.Serving, await HealthAsync(store, ""));
     }
 
-    [Fact]
-    public async Task SiloWaits_WhileOneOfAnEarlierVersionIsActive()
-    {
-        await using var managers = new TestManagers();
-        var (manager, _) = (await managers.AddAsync("m1"), await managers.AddAsync("m2", isEarlier: true));
-        var store = manager.Store;
-        var other = await AddSiloAsync(store, "m2");
-
-        var starting = manager.StartSiloAsync();
-        await store.WaitForAsync(v => v.Find<Manager>("m1")!.Problem.Contains("starts when m2 has been upgraded too", StringComparison.Ordinal));
-        Assert.Null(manager.Silo.Grains);
-        await SiloHostTests.DeclareDeadAsync(new StoreMembershipTable(store), other);
-        await starting;
-        await store.WaitForAsync(v => v.Find<Manager>("m1") is { Problem: "", SiloAddr.Length: > 0 });
-    }
-
     // A silo of another manager, as the membership table has it.
     private static async Task<SiloAddress> AddSiloAsync(SwarmStore store, string managerId)
     {

@@ -23,7 +23,7 @@ internal sealed class TestManager : IAsyncDisposable
     private CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
-    public TestManager(string id, SharedLog log, Keyring keyring, RootCa root, TimeProvider? time = null, bool isEarlier = false)
+    public TestManager(string id, SharedLog log, Keyring keyring, RootCa root, TimeProvider? time = null)
     {
         Id = id;
         _log = log;
@@ -38,7 +38,7 @@ internal sealed class TestManager : IAsyncDisposable
         _state = StateDirectory.Open(Path.Combine(Path.GetTempPath(), "silo-" + Guid.NewGuid().ToString("N")));
         var security = new SecurityConfig(Identities.Issue(id, NodeRole.Manager, root).Identity);
         var link = new SiloLink(Store);
-        _api = Listen(security, isEarlier ? null : link);
+        _api = Listen(security, link);
         Silo = new SiloHost(Store, new ManagerOptions
         {
             State = _state,

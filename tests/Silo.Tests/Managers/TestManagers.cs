@@ -14,10 +14,9 @@ internal sealed class TestManagers : IAsyncDisposable
 
     /// <param name="id">Its node id.</param>
     /// <param name="time">Its clock; null for the machine's.</param>
-    /// <param name="isEarlier">Its remote API takes no connections of silos, as in the first version.</param>
-    public async Task<TestManager> AddAsync(string id, TimeProvider? time = null, bool isEarlier = false)
+    public async Task<TestManager> AddAsync(string id, TimeProvider? time = null)
     {
-        var manager = new TestManager(id, Log, _keyring, _root, time, isEarlier);
+        var manager = new TestManager(id, Log, _keyring, _root, time);
         _all.Add(manager);
         if (_all.Count == 1)
         {

@@ -72,8 +72,6 @@ public sealed class WalForkTests
         await db.World.PauseAsync(12);
 
         Assert.True(db.Point!.IsStreaming, db.Describe());
-        var older = NodeCapabilities.All.Except([NodeCapabilities.WalForks]).Select(capability => capability.Name);
-        Assert.Contains("continue others", PromotionRules.AdmissionError(db.Shop.View, [.. older]));
         await db.Auditor.ReplayRangesAsync();
         var command = $"backup restore shop --before {meanwhile:O}";
         Assert.Equal(db.StateAt(meanwhile), await db.Operator.RestoreAsync(command));
@@ -264,19 +262,6 @@ public sealed class WalForkTests
 
         Assert.Contains("the target has other WAL", db.Row!.EndReason);
         Assert.Equal(db.StateAt(time), await db.Operator.RestoreAsync($"backup restore shop --before {time:O}"));
-    });
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void ReceiverWithoutTheCapability_ContinuesNothing(bool isEarlier) => Database.Run(async db =>
-    {
-        await db.Shop.UntilAsync("it has a tip", () => db.Row!.History?.Tip is not null);
-        var described = new WalReply { Server = db.Row!.Server, Position = db.Head!.Record.Next };
-
-        var parent = WalChains.ParentOf(db.Shop.View, db.Row, isEarlier ? "unknown" : db.Server, described);
-
-        Assert.Equal(isEarlier ? null : db.Row.OpenChain()!.Id, parent?.ChainId);
     });
 
     private static StoreTransaction EndOfChain(Database db)

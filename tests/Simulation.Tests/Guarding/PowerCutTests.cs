@@ -80,7 +80,6 @@ public sealed class PowerCutTests
             async () =>
             {
                 await _world.StartAsync();
-                await _world.LocalVolumes.EnableAsync();
                 var mount = new Mount { Type = Mount.Types.Type.Volume, Source = "data", Target = "/data" };
                 await new VolumeOperator(_world, new Random(seed)).CreateAsync(new ServiceSpec
                 {

@@ -97,7 +97,6 @@ internal sealed class WritersScenario(int seed, bool restartsInPlace, InjectedBu
         }
 
         await _world.StartAsync();
-        await _world.LocalVolumes.EnableAsync();
         var collector = SpecOf("collector", Metrics, VolumeAffinity.Default);
         collector.Global = new GlobalService();
         var web = SpecOf("web", Uploads, VolumeAffinity.Prefer);

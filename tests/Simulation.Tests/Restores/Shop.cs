@@ -50,7 +50,7 @@ internal sealed class Shop(SimWorld world)
     public T Get<T>()
         where T : notnull => Manager.Features.GetRequiredService<T>();
 
-    /// <summary>Starts a swarm with guarded volumes and all capabilities.</summary>
+    /// <summary>Starts a swarm with guarded volumes.</summary>
     public async Task StartAsync()
     {
         world.OnContainerStart += (_, task) => Migrations += task.ServiceAnnotations.Name == "migrate" ? 1 : 0;
@@ -60,7 +60,10 @@ internal sealed class Shop(SimWorld world)
         }
 
         await world.StartAsync();
-        var description = new NodeDescription { Capabilities = { NodeCapabilities.All.Select(c => c.Name) } };
+
+        // Simulated managers have no agents that would describe them.
+        var description = new NodeDescription();
+        ProtocolLevels.Advertise(description, allowsExec: true);
         var managers = View.Nodes.WithRole(NodeRole.Manager).Select(n => new Node(n) { Description = description });
         await Manager.Store.CommitAllAsync([.. managers.Select(node => new StoreTransaction().Update(node))], default);
     }

@@ -95,9 +95,6 @@ internal sealed class SimBackupAgents(SimWorld world) : IBackupAgents, IRestoreA
         }
     }
 
-    public Task<IStagedVolume> StageAsync(string nodeId, BackupCommand command, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("no simulated node runs an earlier release");
-
     public Task<NodeStream> OpenAsync(string nodeId, string protocol, CancellationToken cancellationToken) =>
         throw new NotSupportedException("the simulation has no archives");
 

@@ -106,9 +106,6 @@ internal sealed class VolumeMoves(int seed) : IMachineChecks
     private async Task StartAsync()
     {
         await _world.StartAsync();
-
-        // Every third swarm has an older manager.
-        await _world.LocalVolumes.EnableAsync(swapsMoves: seed % 3 != 0);
         var store = _world.Managers["m1"].Store;
         foreach (var (name, volumes) in new[] { ("db", Volumes), ("shipper", ["wal"]) })
         {

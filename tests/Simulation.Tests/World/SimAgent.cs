@@ -131,14 +131,14 @@ internal sealed class SimAgent(SimWorld world, string nodeId, int number, bool h
         public Task UpdateVolumeStatusAsync(UpdateVolumeStatusRequest request, CancellationToken cancellationToken) =>
             ReportAsync(request.Clone(), sent => _core!.UpdateVolumeStatusAsync(agent.NodeId, sent, _life), cancellationToken);
 
-        public Task<AdmitTaskResponse?> AdmitAsync(AdmitTaskRequest request, CancellationToken cancellationToken) =>
+        public Task<AdmitTaskResponse> AdmitAsync(AdmitTaskRequest request, CancellationToken cancellationToken) =>
             AskAsync(() => _admissions.AdmitAsync(agent.NodeId, request.Clone(), _life), cancellationToken);
 
-        public Task<IdentifyContainersResponse?> IdentifyAsync(
+        public Task<IdentifyContainersResponse> IdentifyAsync(
             IdentifyContainersRequest request, CancellationToken cancellationToken) =>
             AskAsync(() => _admissions.IdentifyAsync(agent.NodeId, request.Clone(), _life), cancellationToken);
 
-        private async Task<T?> AskAsync<T>(Func<Task<T>> answer, CancellationToken cancellationToken)
+        private async Task<T> AskAsync<T>(Func<Task<T>> answer, CancellationToken cancellationToken)
         {
             await TravelAsync(cancellationToken);
             T response;

@@ -37,9 +37,6 @@ public abstract class CommandLineTest : IAsyncDisposable
 
     private protected TerminalInfo Terminal { get; set; } = TerminalInfo.None;
 
-    /// <summary>False for an older manager.</summary>
-    private protected bool ServesAssessments { get; set; } = true;
-
     /// <summary>Further gRPC services that a test needs.</summary>
     private protected List<object> OtherServices { get; } = [];
 
@@ -87,8 +84,16 @@ public abstract class CommandLineTest : IAsyncDisposable
             Proxies!,
             new MaintenanceSwitch(World.Store, World.Time),
             new MaintenanceCheck(World.Store, Proxies!, World.Time));
-        object[] newer = ServesAssessments ? [new AssessmentService(World.Explanations)] : [];
-        var command = SwarmctlCommand.Create(output, error, _ => new LoopbackInvoker([service, explainer, stacks, releases, ingress, Logs, Directories, .. newer, .. OtherServices]) { Before = BeforeCall }, () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
+        object[] services =
+        [
+            service, explainer, stacks, releases, ingress, Logs, Directories,
+            new AssessmentService(World.Explanations), .. OtherServices,
+        ];
+        var command = SwarmctlCommand.Create(
+            output,
+            error,
+            _ => new LoopbackInvoker(services) { Before = BeforeCall },
+            () => new MemoryStream(Encoding.UTF8.GetBytes(input)));
         var actual = await command.In(Terminal).RunAsync(arguments);
         Assert.True(actual == exitCode, $"exit code {actual}: {error}");
         LastError = error.ToString();

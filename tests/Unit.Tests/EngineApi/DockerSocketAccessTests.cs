@@ -28,16 +28,6 @@ public sealed class DockerSocketAccessTests : DockerApiTest
         "must be swarm or engine", $"{await PostAsync("/services/create", Spec("false"), HttpStatusCode.BadRequest)}", StringComparison.Ordinal);
 
     [Fact]
-    public async Task OlderManager_DisablesTheDefault_AndRefusesTheLabel()
-    {
-        await StoreAsync(new Node { Id = "old", Role = NodeRole.Manager, Spec = new() { DesiredRole = NodeRole.Manager }, Description = new() { Hostname = "old" } });
-
-        Assert.Contains("upgrade swarmd on old", $"{await PostAsync("/services/create", Spec("swarm"), HttpStatusCode.BadRequest)}", StringComparison.Ordinal);
-        await PostAsync("/services/create", Spec(), HttpStatusCode.Created);
-        Assert.False(Stored.Spec.Task.Container.SwarmSocket);
-    }
-
-    [Fact]
     public async Task ServiceOfAnEarlierRelease_GainsAccessWhenDeployed_NotWhenScaled()
     {
         await PostAsync("/services/create", Spec(), HttpStatusCode.Created);

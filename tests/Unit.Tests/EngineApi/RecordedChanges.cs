@@ -10,7 +10,6 @@ public sealed class RecordedChanges : Watch.WatchBase
 
     public override Task Watch(WatchRequest request, IServerStreamWriter<WatchMessage> responseStream, ServerCallContext context)
     {
-        ArgumentNullException.ThrowIfNull(responseStream);
         return responseStream.WriteAsync(new WatchMessage { Events = { Events }, Version = new ObjectVersion { Index = 1 } });
     }
 }

@@ -66,6 +66,11 @@ public abstract class ReconciledTest : CommandLineTest
         Id = id,
         Spec = new NodeSpec(),
         Status = new NodeStatus { State = NodeStatus.Types.State.Ready },
-        Description = new NodeDescription { Hostname = id, HostAccess = offer, Capabilities = { NodeCapabilities.All.Where(c => c != NodeCapabilities.ImagePrefetch).Select(c => c.Name) } },
+        Description = new NodeDescription
+        {
+            Hostname = id,
+            HostAccess = offer,
+            Capabilities = { FrozenCapabilities.Of(allowsExec: true) },
+        },
     };
 }

@@ -1,5 +1,5 @@
+using System.Diagnostics;
 using SwarmOrleans.Testing;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Tests.Unit.House;
 
@@ -163,13 +163,15 @@ public sealed class ExtendedRunnerTests : IAsyncLifetime
 
     private async Task<string> ShellAsync(string script)
     {
-        var start = new ProcessSpec("/bin/sh", ["-c", script, "sh", RepositoryRoot.Path])
+        var start = new ProcessStartInfo("/bin/sh", ["-c", script, "sh", RepositoryRoot.Path])
         {
             WorkingDirectory = _tree.FullName,
-            Pipes = Pipes.Output,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
         start.Environment["TEST_SWARMD"] = "./swarmd";
         start.Environment["GIT_CONFIG_GLOBAL"] = "/dev/null";
-        return (await ChildProcess.RunAsync(start, TestContext.Current.CancellationToken)).Output.Trim();
+        var result = await Process.RunAndCaptureTextAsync(start, TestContext.Current.CancellationToken);
+        return result.StandardOutput.Trim();
     }
 }

@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace SwarmOrleans.Tests.Unit.House;
 
-/// <summary>The programs connect to named hosts through <c>TcpConnector</c>.</summary>
+/// <summary>The programs connect to named hosts through <c>ParallelConnect</c>.</summary>
 public sealed partial class OutgoingConnectionsTests
 {
     private static readonly string[] Exempt =
     [
-        "Core/Utilities/Sockets/", "Sdk/", "tests/", "benchmarks/", "examples/",
+        "Sdk/Hosting/", "tests/", "benchmarks/", "examples/",
 
         // These call IP addresses.
         "Silo/Routes/HostLookup.cs", "Silo/Routes/ProtectionProbe.cs",
@@ -19,15 +19,15 @@ public sealed partial class OutgoingConnectionsTests
         where Path.GetExtension(path) is ".cs" or ".razor"
         where !Exempt.Any(start => path.StartsWith(start, StringComparison.Ordinal))
         where UsesDefaultConnection(RepositoryFiles.Read(path))
-        select $"{path} lets .NET choose a host's address; use TcpConnector");
+        select $"{path} lets .NET choose a host's address; use ParallelConnect");
 
     [Theory]
     [InlineData("new SocketsHttpHandler { UseProxy = false }", true)]
     [InlineData("new HttpClient()", true)]
     [InlineData("HttpClient _http = new();", true)]
     [InlineData("socket.ConnectAsync(new DnsEndPoint(host, port))", true)]
-    [InlineData("new SocketsHttpHandler { ConnectCallback = TcpConnector.ConnectCallback }", false)]
-    [InlineData("TcpConnector.ConnectAsync(new DnsEndPoint(host, port))", false)]
+    [InlineData("new SocketsHttpHandler { ConnectCallback = ParallelConnect.ConnectCallback }", false)]
+    [InlineData("ParallelConnect.ConnectAsync(new DnsEndPoint(host, port))", false)]
     public void DefaultConnection_IsRecognized(string code, bool expected) =>
         Assert.Equal(expected, UsesDefaultConnection(code));
 

@@ -22,7 +22,6 @@ public sealed partial class ApiSocketMounts
     /// </summary>
     public Task AttachAsync(IApiSockets sockets, TimeProvider time, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(sockets);
         _sockets = sockets;
         var remounting = RemountAllAsync(sockets, time, cancellationToken);
         Attaching = Task.WhenAny(remounting);

@@ -35,7 +35,7 @@ internal sealed class FromBackupFlags(GlobalOptions globals)
     public bool AreGiven(ParseResult result)
     {
         var isGiven = (result.GetValue(_backup) ?? result.GetValue(_before)) is not null;
-        if (!isGiven && HasNewerFlags(result))
+        if (!isGiven && HasBackupFlags(result))
         {
             throw new CommandException($"{_origin.Name} and {_skip.Name} need {_backup.Name}");
         }
@@ -50,12 +50,7 @@ internal sealed class FromBackupFlags(GlobalOptions globals)
 
     public async Task RestoreAsync(ParseResult result, LocalVolumeRequest volume, CancellationToken cancellationToken)
     {
-        var client = await OffsiteBackupCommands.ConnectAsync(globals, result, cancellationToken);
-        if (HasNewerFlags(result))
-        {
-            await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.Restores], cancellationToken);
-        }
-
+        var client = OffsiteBackupCommands.Connect(globals, result);
         var request = new RestoreFromBackupRequest
         {
             Volume = volume.Volume,
@@ -71,19 +66,13 @@ internal sealed class FromBackupFlags(GlobalOptions globals)
         if (result.GetValue(_before) is { } before)
         {
             request.Before = Timestamps.Parse(_before.Name, before, TimeProvider.System.GetUtcNow());
-            await OffsiteBackupCommands.RequireContinuousAsync(globals, result, cancellationToken);
         }
 
         var restore = await client.RestoreFromBackupAsync(request, cancellationToken: cancellationToken);
         RestoreReport.WriteLosses(globals.Error, [restore]);
         RestoreReport.WriteWarnings(globals.Error, restore);
-        if (restore.Progress is null)
-        {
-            await globals.Error.WriteLineAsync(RestoreWait.NoWayBack);
-        }
-
         await new RestoreWait(globals, result).FinishAsync(restore, cancellationToken);
     }
 
-    private bool HasNewerFlags(ParseResult result) => result.GetValue(_origin) is not null || result.GetValue(_skip);
+    private bool HasBackupFlags(ParseResult result) => result.GetValue(_origin) is not null || result.GetValue(_skip);
 }

@@ -52,12 +52,6 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
         HelpName = "SERVICE|VOLUME",
     };
 
-    /// <exception cref="CommandException">A manager would ignore the names, and take everything.</exception>
-    public static Task RequireOnlyAsync(
-        GlobalOptions globals, ParseResult result, IReadOnlyList<string> names, CancellationToken cancellationToken) =>
-        CapabilityCheck.RequireAsync(
-            globals.Client(result), names.Count > 0 ? [NodeCapabilities.PartialRestores] : [], cancellationToken);
-
     public static Option<bool> NewestOption() => new("--newest")
     {
         Description = "give each volume its newest data, and not that of the last run that has them all",
@@ -82,13 +76,7 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
     private async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
         var request = await ReadAsync(result, cancellationToken);
-        var client = await SetAsideCommands.ConnectAsync(globals, result, cancellationToken);
-        if (request.Newest)
-        {
-            await OffsiteBackupCommands.RequireContinuousAsync(globals, result, cancellationToken);
-        }
-
-        await RequireOnlyAsync(globals, result, request.Only, cancellationToken);
+        var client = SetAsideCommands.Connect(globals, result);
         var list = await PlanAsync(client, request, cancellationToken);
         var rows = list.Volumes;
         var output = globals.IsJson(result) ? globals.Error : globals.Output;

@@ -2,6 +2,7 @@ using System.Globalization;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 using Outcome = SwarmOrleans.Contracts.RestoreProgress.Types.Outcome;
 using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
 using Step = SwarmOrleans.Contracts.RestoreProgress.Types.Step;
@@ -24,7 +25,7 @@ internal static class RestoreReport
                 BackupNames.ShortId(row.Snapshot),
                 Text.Time(row.Snapshot.Time),
                 Text.Age(now - row.Snapshot.Time.ToDateTimeOffset()),
-                Text.Size(row.Snapshot.SizeBytes),
+                ByteSize.Format(row.Snapshot.SizeBytes),
                 FateOf(row));
         }
 

@@ -14,9 +14,6 @@ namespace SwarmOrleans.Cli.Commands.Backups;
 /// <summary>Follows a restore, and says which content is in place when it has ended.</summary>
 internal sealed class RestoreWait(GlobalOptions globals, ParseResult result)
 {
-    public const string NoWayBack =
-        "Warning: a manager or the node runs an earlier release, so this restore sets nothing aside";
-
     /// <summary>The command goes on to remove the node with the old data, so no undo to it is offered.</summary>
     public bool RemovesSource { get; init; }
 
@@ -27,11 +24,6 @@ internal sealed class RestoreWait(GlobalOptions globals, ParseResult result)
     public async Task FinishAsync(VolumeRestore first, CancellationToken cancellationToken)
     {
         var rows = await WaitAsync(first, cancellationToken);
-        if (first.Progress is null && rows[0] is { Stage: Stage.Done, Error.Length: 0 })
-        {
-            await WaitForTasksAsync(rows[0], cancellationToken);
-        }
-
         RequireSuccess(rows);
         if (globals.IsJson(result))
         {
@@ -120,10 +112,8 @@ internal sealed class RestoreWait(GlobalOptions globals, ParseResult result)
         async Task<bool> HasEndedAsync(CallInvoker manager)
         {
             var options = new CallOptions(cancellationToken: cancellationToken);
-            rows = first.Progress is null
-                ? [await new BackupControl.BackupControlClient(manager).GetVolumeRestoreAsync(request, options)]
-                : [.. (await new RestoreControl.RestoreControlClient(manager)
-                    .GetRestoreAsync(request, options)).Volumes];
+            var restores = new RestoreControl.RestoreControlClient(manager);
+            rows = [.. (await restores.GetRestoreAsync(request, options)).Volumes];
             var open = rows.FindAll(row => row.Progress is not { IsStepDone: true });
             if (HasEnded(rows[0]) || (open.Count > 0 && open.TrueForAll(IsStuck)))
             {
@@ -132,26 +122,6 @@ internal sealed class RestoreWait(GlobalOptions globals, ParseResult result)
 
             wait.Show(rows[0].Progress is null ? BackupListing.ProgressOf(rows[0]) : RestoreReport.StepOf(rows));
             return false;
-        }
-    }
-
-    // With an earlier release, the restore ends before its tasks start.
-    private async Task WaitForTasksAsync(VolumeRestore restore, CancellationToken cancellationToken)
-    {
-        var operation = new VolumeOperation
-        {
-            Id = restore.OperationId,
-            Type = VolumeOperation.Types.Type.Restore,
-            Volumes = { restore.Volume },
-            TargetNodeName = restore.TargetNodeName,
-        };
-        try
-        {
-            await new OperationWait(globals, result).RunAsync(operation, cancellationToken);
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
-        {
-            // It ended long ago, while a dump was being loaded.
         }
     }
 }

@@ -14,13 +14,8 @@ internal static class SetAsideCommands
         Description = "delete the former content once the restore has succeeded and its services have started",
     };
 
-    /// <exception cref="CommandException">A manager is too old.</exception>
-    public static async Task<RestoreControl.RestoreControlClient> ConnectAsync(
-        GlobalOptions globals, ParseResult result, CancellationToken cancellationToken)
-    {
-        await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.Restores], cancellationToken);
-        return new RestoreControl.RestoreControlClient(globals.Connect(result));
-    }
+    public static RestoreControl.RestoreControlClient Connect(GlobalOptions globals, ParseResult result) =>
+        new(globals.Connect(result));
 
     public static Command Undo(GlobalOptions globals)
     {
@@ -35,11 +30,10 @@ internal static class SetAsideCommands
         command.Add(only);
         command.SetAction(async (result, cancellationToken) =>
         {
-            var client = await ConnectAsync(globals, result, cancellationToken);
+            var client = Connect(globals, result);
             var request = new NamedRestoreRequest { Name = result.GetValue(name) };
             request.AllowsPartial = result.GetValue(partial);
             request.Only.AddRange(result.GetValue(only) ?? []);
-            await ProjectRestoreCommand.RequireOnlyAsync(globals, result, request.Only, cancellationToken);
             var undo = await client.UndoRestoreAsync(request, cancellationToken: cancellationToken);
             RestoreReport.WriteLosses(globals.Error, undo.Volumes);
             RestoreReport.WriteWarnings(globals.Error, undo.Volumes[0]);
@@ -54,7 +48,7 @@ internal static class SetAsideCommands
         var command = new Command("discard", "Delete the content that a restore has set aside") { name };
         command.SetAction(async (result, cancellationToken) =>
         {
-            var client = await ConnectAsync(globals, result, cancellationToken);
+            var client = Connect(globals, result);
             var request = new NamedRestoreRequest { Name = result.GetValue(name) };
             var discarded = await client.DiscardSetAsideAsync(request, cancellationToken: cancellationToken);
             foreach (var row in discarded.Volumes)

@@ -22,7 +22,6 @@ internal static class UpgradeDatabaseCommand
         command.SetAction(async (result, cancellationToken) =>
         {
             var control = globals.Client(result);
-            await CapabilityCheck.RequireAsync(control, [NodeCapabilities.DatabaseUpgrades], cancellationToken);
             var service = await Lookup.ServiceAsync(control, result.GetValue(name)!, cancellationToken);
             var request = new UpgradeDatabaseRequest { ServiceId = service.Id, Image = result.GetValue(image) ?? "" };
             var client = new RestoreControl.RestoreControlClient(globals.Connect(result));

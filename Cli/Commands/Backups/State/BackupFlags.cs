@@ -19,7 +19,8 @@ internal sealed class BackupFlags
         command.Add(_retention);
     }
 
-    public async Task ApplyAsync(ParseResult result, ClusterSpec spec, Contracts.Control.ControlClient client, TextWriter error, CancellationToken cancellationToken)
+    public async Task ApplyAsync(
+        ParseResult result, ClusterSpec spec, TextWriter error, CancellationToken cancellationToken)
     {
         var (file, interval, retention) = (result.GetValue(_key), result.GetValue(_interval), result.GetValue(_retention));
         if (file is null && interval is null && retention is null)
@@ -36,11 +37,7 @@ internal sealed class BackupFlags
             "none" => "",
             _ => await ReadKeyAsync(file, cancellationToken),
         };
-        if (policy.IsEnabled)
-        {
-            await CapabilityCheck.RequireAsync(client, [NodeCapabilities.AutomaticBackups], cancellationToken);
-        }
-        else if (file is null)
+        if (!policy.IsEnabled && file is null)
         {
             error.WriteLine($"Warning: automatic backups are off until you set {_key.Name}.");
         }

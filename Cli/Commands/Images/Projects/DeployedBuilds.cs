@@ -89,7 +89,7 @@ internal sealed class DeployedBuilds(
             var query = new ListReleasesRequest { Stack = request.Name };
             return (await client.ListReleasesAsync(query, cancellationToken: cancellationToken)).Releases;
         }
-        catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented or StatusCode.NotFound)
+        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {
             return [];
         }

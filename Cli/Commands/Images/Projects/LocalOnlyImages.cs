@@ -143,14 +143,6 @@ internal sealed class LocalOnlyImages(
             return false;
         }
 
-        var managers = new ListNodesRequest { Filters = new() { Roles = { NodeRole.Manager } } };
-        var listed = await globals.Client(result).ListNodesAsync(managers, cancellationToken: cancellationToken);
-        if (NodeCapabilities.ImageStore.UnsupportedError(listed.Nodes) is { } error)
-        {
-            StackReport.Warn(globals, [$"the local image {reference} is not pushed: {error}"]);
-            return false;
-        }
-
         return !await IsInStoreAsync(reference, cancellationToken);
     }
 

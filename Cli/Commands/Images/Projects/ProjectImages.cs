@@ -48,7 +48,6 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
         var users = specs.ToLookup(spec => spec.Task.Container.Image, StringComparer.Ordinal);
         var needed = builds.Where(build => users.Contains(build.Image)).DistinctBy(build => build.Image).ToList();
         needed = [.. needed.Select(new ParentImages(builds).Link).OrderBy(build => build.Parents.Count)];
-        await CapabilityCheck.RequireAsync(globals.Client(result), needed.Select(_ => NodeCapabilities.ImageStore), cancellationToken);
         var running = new DeployedBuilds(globals, result, request, [.. deployed.Select(state => state.Service)]);
         request.Note ??= new ReleaseNote();
         foreach (var given in needed)
@@ -83,7 +82,6 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
             await PinLocalImagesAsync(specs.FindAll(IsFromRegistry), request, deployed, cancellationToken);
         }
 
-        await DropMisleadingCommitAsync(request.Note, cancellationToken);
         if (Pull is { } pull)
         {
             var registries = new RegistryImages(globals, result, request.Name);
@@ -164,16 +162,6 @@ internal sealed class ProjectImages(GlobalOptions globals, ParseResult result)
             {
                 Pin(image.Users, await PlanAsync(image.Name, image.Id, image.Target, cancellationToken));
             }
-        }
-    }
-
-    // An older manager would show the checkout's commit alone.
-    private async Task DropMisleadingCommitAsync(ReleaseNote note, CancellationToken cancellationToken)
-    {
-        if (note.ImageCommits.Values.Any(commit => commit != note.GitCommit))
-        {
-            var managers = (await NodesAsync(cancellationToken)).Where(node => node.Role == NodeRole.Manager);
-            note.GitCommit = NodeCapabilities.ImageCommits.UnsupportedError(managers) is null ? note.GitCommit : "";
         }
     }
 

@@ -18,7 +18,7 @@ namespace SwarmOrleans.Cli.Commands.Images;
 /// <param name="Error">Why it is not pinned.</param>
 internal sealed record ResolvedImage(string? Pinned, IReadOnlyList<Contracts.Platform> Platforms, string Error)
 {
-    /// <summary>Only for a local image, and not from an older manager.</summary>
+    /// <summary>Only for a local image.</summary>
     public ImageLookup? Lookup { get; init; }
 }
 

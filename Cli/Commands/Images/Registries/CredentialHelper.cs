@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Utilities.Processes;
 
@@ -14,12 +15,19 @@ internal static class CredentialHelper
     public static async Task<string?> AskAsync(string name, string registry, CancellationToken cancellationToken)
     {
         var program = $"docker-credential-{name}";
-        var start = new ProcessSpec(program, ["get"]) { Pipes = Pipes.All };
+        var start = new ProcessStartInfo(program, ["get"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         try
         {
-            var options = new RunOptions { Input = registry };
-            var (exitCode, output, errors) = await ChildProcess.RunAsync(start, options, cancellationToken);
-            return exitCode == 0 ? output
+            using var helper = Process.Start(start)!;
+            await helper.CompleteInputAsync(registry, cancellationToken);
+            var (output, errors) = await helper.ReadAllTextAsync(cancellationToken);
+            await helper.WaitForExitAsync(cancellationToken);
+            return helper.ExitCode == 0 ? output
                 : output.Contains(NotFound, StringComparison.OrdinalIgnoreCase) ? null
                 : throw new CommandException($"--with-registry-auth: {program} failed: {(output + errors).Trim()}");
         }

@@ -77,10 +77,6 @@ internal sealed class ComposeTopCommand(GlobalOptions globals, ProjectInput inpu
             // It has been removed meanwhile.
             return new LiveTask();
         }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            return new LiveTask { Error = "the manager runs an older swarmd" };
-        }
     }
 
     private void WriteTable(Row[] rows)

@@ -1,5 +1,6 @@
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Cli.Commands.Lifecycle;
 
@@ -35,7 +36,7 @@ internal static class LiveTaskReport
             .Add("Health", inspection.Health)
             .Add("Last Exit", live.LastExit is { } exit ? $"{exit.Describe()} at {Text.Time(exit.Time)}" : "")
             .Add("CPU", live.Usage is null ? "" : $"{live.Usage.NanoCpus / 1e7:0.0}%")
-            .Add("Memory", live.Usage is null ? "" : Text.Size(live.Usage.MemoryBytes))
+            .Add("Memory", live.Usage is null ? "" : ByteSize.Format(live.Usage.MemoryBytes))
             .Add("Processes", ProcessNote(inspection))
             .WriteTo(output);
         WriteChecks(output, inspection);

@@ -75,9 +75,5 @@ internal sealed class Destinations(MachineRun run, Inventory inventory)
         {
             machine.Say("Warning: only this context remembers the destination, since you are no administrator");
         }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            // The upgrade from that release stores it at its end.
-        }
     }
 }

@@ -2,6 +2,7 @@ using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
 
@@ -61,7 +62,7 @@ internal sealed class Machine(string url, IRootShell shell, MachineRun run)
         }
 
         await using var file = File.OpenRead(package.File.Path);
-        ShowProgress($"copying {Path.GetFileName(file.Name)} ({Text.Size(file.Length)})");
+        ShowProgress($"copying {Path.GetFileName(file.Name)} ({ByteSize.Format(file.Length)})");
         await RunAsync(["receive", package.File.Digest, $"{file.Length}"], input: file);
     }
 

@@ -1,4 +1,5 @@
 using SwarmOrleans.Cli.Output;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
 
@@ -39,8 +40,8 @@ internal static class MachineChecks
 
         if (facts.FreeBytes < neededBytes && !facts.Has(package))
         {
-            yield return $"its disk has {Text.Size(facts.FreeBytes)} free, and /usr, /var/lib and /var/cache "
-                + $"need {Text.Size(neededBytes)}";
+            yield return $"its disk has {ByteSize.Format(facts.FreeBytes)} free, and /usr, /var/lib and /var/cache "
+                + $"need {ByteSize.Format(neededBytes)}";
         }
     }
 

@@ -91,6 +91,7 @@ internal static class MachineCommands
                 Passphrase = await UpgradeOptions.ReadPassphraseAsync(result.GetValue(passphrase), run.Stopping),
                 IgnoredKinds = result.GetValue(ignored)!,
             };
+            globals.Manager.AcceptsOldManagers = true;
             var inventory = InventoryOf(globals, result, run);
             return await ClusterUpgrade.RunAsync(run, options, inventory, SelectedSwarm(globals, result, run));
         });

@@ -58,6 +58,8 @@ internal sealed class MachineFacts(Fields fields, DateTimeOffset now)
     public bool IsServiceActive => fields["service"] == "active";
 
     public bool RunsReplacedProgram => fields["replaced"] == "yes";
+    /// <summary>Its overlay networks are still the macvlan networks of 0.1.0.</summary>
+    public bool UsesMacvlan => fields["macvlan"] == "yes";
 
     public CreationRecord? Creation => CreationRecord.Parse(fields["creation"]);
 

@@ -3,7 +3,7 @@ using Grpc.Core;
 using SwarmOrleans.Cli.Contexts;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
-using SwarmOrleans.Utilities.Sockets;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
 
@@ -37,7 +37,7 @@ internal sealed class MachineRun(TextWriter output, ContextStore contexts, Cance
     public Func<string, CancellationToken, Task<OutsideView>> Resolve { get; init; } = OutsideView.OfAsync;
 
     public Downloads Downloads { get; init; } =
-        new(() => new SocketsHttpHandler { ConnectCallback = TcpConnector.ConnectCallback }, TimeProvider.System);
+        new(() => new SocketsHttpHandler { ConnectCallback = ParallelConnect.ConnectCallback }, TimeProvider.System);
 
     /// <summary>Why <see cref="ConnectAsync"/> has failed, by URL.</summary>
     public Dictionary<string, string> Unreachable { get; } = [];

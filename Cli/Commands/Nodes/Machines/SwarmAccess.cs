@@ -31,11 +31,6 @@ internal sealed class SwarmAccess(CallInvoker manager, MachineRun run)
             return "no manager has answered in time";
         }
 
-        if (error.StatusCode == StatusCode.Unimplemented)
-        {
-            return "the managers run an earlier release; first run swarmctl cluster upgrade";
-        }
-
         var cause = error.Status.DebugException?.GetBaseException().Message;
         return cause is null ? error.Status.Detail : $"cannot reach a manager: {SilentManagers.Explain(cause)}";
     }

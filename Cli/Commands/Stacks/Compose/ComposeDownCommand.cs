@@ -116,10 +116,6 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
             var client = new SwarmHistory.SwarmHistoryClient(globals.Connect(result));
             await client.DeleteSavedLogsAsync(request, cancellationToken: cancellationToken);
         }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            await WarnOfNewerNodesAsync(result, cancellationToken);
-        }
         catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
         {
             const StackChange.Types.Action Keep = StackChange.Types.Action.Keep;
@@ -127,15 +123,6 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
         }
 
         return null;
-    }
-
-    private async Task WarnOfNewerNodesAsync(ParseResult result, CancellationToken cancellationToken)
-    {
-        var list = await globals.Client(result).ListNodesAsync(new(), cancellationToken: cancellationToken);
-        if (list.Nodes.Any(NodeCapabilities.History.IsSupportedBy))
-        {
-            StackReport.Warn(globals, ["saved logs stay on upgraded nodes; repeat this once this manager is upgraded"]);
-        }
     }
 
     private async Task<DeployedProject> ReadAsync(

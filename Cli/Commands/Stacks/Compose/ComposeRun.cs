@@ -68,7 +68,7 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input) : IR
         var volumes = result.GetValue(_volumes) ?? [];
         await RunVariables.AddAsync(globals, run.Run, result.GetValue(_variables) ?? [], cancellationToken);
         var images = _images.Read(globals, result);
-        if (await UsesDeployedAsync(result, cancellationToken))
+        if (UsesDeployed(result))
         {
             var sendsLogin = SpecFlags.IsGiven(result, _deployment.RegistryAuthFlag);
             var hasMountFlags = result.GetValue(_ship) || volumes.Length > 0 || _reseed.HasAny(result);
@@ -122,7 +122,6 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input) : IR
             Unchanged = ProjectDeployment.UnchangedIn(response),
             Migrations = steps.Migrations,
             OneOff = request.OneOffService,
-            IsStored = request.StartsServices,
         };
         var failures = await start.RunAsync(Action.Start, toStart, cancellationToken);
         var whole = $"{services.Count} dependencies of {key}";
@@ -130,19 +129,5 @@ internal sealed class ComposeRun(GlobalOptions globals, ProjectInput input) : IR
         return response.OneOffService ?? throw new CommandException("the manager has sent no spec; pass --deployed");
     }
 
-    private async Task<bool> UsesDeployedAsync(ParseResult result, CancellationToken cancellationToken)
-    {
-        if (result.GetValue(_deployed) || !input.CanOpen(result))
-        {
-            return true;
-        }
-
-        if (await ProjectDeployment.FindLifecycleErrorAsync(globals, result, cancellationToken) is not { } error)
-        {
-            return false;
-        }
-
-        StackReport.Warn(globals, [$"{error}; until then \"run\" uses the deployed service, not the files"]);
-        return true;
-    }
+    private bool UsesDeployed(ParseResult result) => result.GetValue(_deployed) || !input.CanOpen(result);
 }

@@ -49,21 +49,13 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
         }
     }
 
-    // Older managers resume a paused update, and the start of a failed migration may release a held one.
-    private static void RequireNoPause(ServiceState state, ulong? replicas, bool managersAdmit)
+    // The start of a failed migration may release a held update.
+    private static void RequireNoHeldUpdate(ServiceState state)
     {
         if (state.Service.DependencyWait is { Failed: true } wait)
         {
             throw new CommandException(
                 $"cannot scale {state.Name}: its update is held: {wait.Message}; run \"up\" or \"rollback\" first");
-        }
-
-        var scaled = state.Service.Spec.Clone();
-        scaled.Replicated?.Replicas = replicas ?? scaled.Replicated.Replicas;
-        if (!managersAdmit && FailedRollouts.StaysPaused(state.Assessment, scaled))
-        {
-            throw new CommandException(
-                $"cannot scale {state.Name}: that would resume its paused update; run \"up\" or \"rollback\" first");
         }
     }
 
@@ -85,14 +77,12 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
         }
 
         var replicas = Plan(project with { Files = files }, wanted, result.GetValue(_noDeps));
-        var managersAdmit = await CapabilityCheck.ManagersAdmitAsync(globals.Client(result), cancellationToken);
         foreach (var state in project.Named(replicas.Keys))
         {
-            RequireNoPause(state, replicas[state.Name], managersAdmit);
+            RequireNoHeldUpdate(state);
         }
 
         var commander = new ServiceCommander(globals, result) { Output = globals.Error };
-        await commander.RequireSupportAsync(cancellationToken);
         var missing = replicas.Keys.Except(project.Services.Select(state => state.Name)).ToList();
         if (missing.Count > 0)
         {
@@ -211,8 +201,7 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
         HashSet<string> migrations = [.. StackWait.JobsAmong(states.Select(state => state.Service.Spec))];
         var revivals = new Revivals(migrations, startsEndedTasks: true);
         var down = before.Named(names).FindAll(state => revivals.MustStart(state, state));
-        var isStored = await commander.ManagersOrderStartsAsync(cancellationToken);
-        if (isStored && down.Count > 0)
+        if (down.Count > 0)
         {
             await commander.StoreStartsAsync(down.Select(state => state.Service), services, cancellationToken);
         }
@@ -223,7 +212,6 @@ internal sealed class ComposeScaleCommand(GlobalOptions globals, ProjectInput in
             Unchanged = [.. before.Services.Select(state => state.Service.Id)],
             IsScaled = true,
             Migrations = migrations,
-            IsStored = isStored,
         };
         var failures = await start.RunAsync(Action.Start, down.ConvertAll(state => state.Name), cancellationToken);
         var whole = $"{services.Count} services";

@@ -90,12 +90,11 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
 
         var keys = result.GetValue(_noDeps) && named.Length > 0 ? named : [.. project.Services.Selected];
         var abort = _abort.Read(result, project, named, keys);
-        var lifecycleError = await ProjectDeployment.FindLifecycleErrorAsync(globals, result, cancellationToken);
         var deployed = await StackState.ReadAsync(globals.Connect(result), project.Name, cancellationToken);
         var steps = new ProjectDeployment(globals, result, project, deployed);
         var selected = steps.NamesOf(keys);
         var mounts = MountsOf(result, project, deployed, selected, named);
-        var revivals = new Revivals(steps.Migrations, startsEndedTasks: goal is not null && lifecycleError is null)
+        var revivals = new Revivals(steps.Migrations, startsEndedTasks: goal is not null)
         {
             KeepsExited = result.GetValue(_keepExited),
         };
@@ -133,7 +132,7 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         {
             var asked = steps.NamesOf(named.Length > 0 ? named : keys);
             UpAdjustments.DropUnmetDependencies(draft.Services, deployed);
-            ApplyFlags(result, draft, asked, lifecycleError);
+            ApplyFlags(result, draft, asked);
             draft.ImpliedServices.AddRange(selected.Except(asked));
             draft.RecreatedServices.AddRange(abort?.Repeated(steps.Migrations) ?? []);
             draft.Note.Message = _note.Read(result).Message;
@@ -157,14 +156,14 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
             var (toStart, services) = await steps.FindStoppedAsync(request, response, revivals, cancellationToken);
             _deployment.Report(result, request, response, startsServices: toStart.Count > 0);
             StackReport.Warn(globals, ReplacedDirectories.WarningsOf(replaced, state => KeepsTasks(response, state)));
-            return new UpCompletion(globals, result, response, services, toStart) { IsStored = request.StartsServices };
+            return new UpCompletion(globals, result, response, services, toStart);
         }
 
         async Task CompleteAsync()
         {
             var completion = await ReportAsync();
             wait.Announce(isFollowed: goal is not null && attached is null);
-            await _note.WarnIfLostAsync(globals, result, response, cancellationToken);
+            _note.WarnIfLost(globals, result, response);
             if (attached is not null)
             {
                 status = await attached.RunAsync(
@@ -175,9 +174,15 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
                 return;
             }
 
-            await (goal is null
-                ? completion.StartAtOnceAsync(cancellationToken)
-                : completion.StartAndWaitAsync(wait, steps.Migrations, _wait, cancellationToken));
+            if (goal is null)
+            {
+                completion.ReportStarts();
+            }
+            else
+            {
+                await completion.StartAndWaitAsync(wait, steps.Migrations, _wait, cancellationToken);
+            }
+
             await mounts.Seeds.WarnOfLateWritesAsync(cancellationToken);
         }
     }
@@ -218,17 +223,12 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         }
     }
 
-    private void ApplyFlags(ParseResult result, DeployStackRequest request, List<string> named, string? lifecycleError)
+    private void ApplyFlags(ParseResult result, DeployStackRequest request, List<string> named)
     {
         request.Prune = result.GetValue(_orphans);
         request.ReplacesEnvironment = result.GetValue(_replace);
         request.StopTimeout = _timeout.Read(result);
-        if (lifecycleError is not null && request.StopTimeout is not null)
-        {
-            throw new CommandException($"--timeout: {lifecycleError}");
-        }
-
-        var isDisposable = result.GetValue(_disposable) || lifecycleError is not null;
+        var isDisposable = result.GetValue(_disposable);
         if (result.GetValue(_recreate) || (result.GetValue(_renew) && isDisposable))
         {
             request.RecreatedServices.AddRange(named);
@@ -243,12 +243,6 @@ internal sealed class ComposeUpCommand(GlobalOptions globals, ProjectInput input
         foreach (var spec in request.Services)
         {
             spec.Task.Project = null;
-        }
-
-        if (!result.GetValue(_disposable))
-        {
-            const string Consequence = "a task that exits is replaced, and loses its host name and anonymous volumes";
-            StackReport.Warn(globals, [$"{lifecycleError}; until then {Consequence}"]);
         }
     }
 

@@ -45,7 +45,6 @@ internal sealed class ProjectDeployment(
         }
 
         StackReport.Warn(globals, project.Stack.Notes);
-        await CapabilityCheck.RequireAsync(globals.Client(result), [NodeCapabilities.Projects], cancellationToken);
         var missing = input.IgnoredKeys(result).Contains(ExternalKey)
             ? []
             : await ExternalVolumes.FindMissingAsync(globals.Connect(result), project.Stack, cancellationToken);
@@ -58,11 +57,6 @@ internal sealed class ProjectDeployment(
         return project;
     }
 
-    /// <summary>Why the managers cannot restart containers in place; null if they can.</summary>
-    public static Task<string?> FindLifecycleErrorAsync(
-        GlobalOptions globals, ParseResult result, CancellationToken cancellationToken) =>
-        new ServiceCommander(globals, result).FindErrorAsync(NodeCapabilities.Lifecycle, cancellationToken);
-
     public List<string> NamesOf(IEnumerable<string> keys) =>
         [.. keys.Select(key => ProjectNames.Service(project.Name, key))];
 
@@ -70,8 +64,7 @@ internal sealed class ProjectDeployment(
     public async Task<(DeployStackRequest Request, DeployStackResponse Response)> DeployAsync(
         StackDeployment deployment, DeploymentOptions options, CancellationToken cancellationToken)
     {
-        var managersAdmit = await CapabilityCheck.ManagersAdmitAsync(globals.Client(result), cancellationToken);
-        var beginning = managersAdmit ? await deployment.BeginAsync(result, project.Name, cancellationToken) : 0;
+        var beginning = await deployment.BeginAsync(result, project.Name, cancellationToken);
         var (stack, notes) = await options.Mounts.PlanAsync(cancellationToken);
         var request = await RequestAsync(deployment, stack, options.Keys, cancellationToken);
         request.Intent = options.Intent;
@@ -87,26 +80,14 @@ internal sealed class ProjectDeployment(
 
         if (options.Revivals is { } revivals)
         {
-            await AddStartsAsync(request, revivals, cancellationToken);
+            AddStarts(request, revivals);
         }
 
         await options.Images.PinAsync(project, request, deployed, cancellationToken);
         var wait = new MigrationWait(globals, result, project.Name) { Limit = options.MigrationTimeout };
-        var waits = !request.DryRun && !options.InterruptsMigrations;
-        request.WaitsForMigrations = waits && managersAdmit;
-        if (waits && !managersAdmit)
-        {
-            await wait.PredictAsync(
-                Migrations, () => deployment.PlanAsync(result, request, stack, cancellationToken), cancellationToken);
-        }
-
+        request.WaitsForMigrations = !request.DryRun && !options.InterruptsMigrations;
         var response = await wait.RetryAsync(SendAsync, cancellationToken);
         await options.Images.MarkDeployedAsync(response);
-        if (!managersAdmit && !request.DryRun)
-        {
-            await options.Mounts.ReleaseRemovedNodeAsync(cancellationToken);
-        }
-
         var shown = options.Intent == ChangeIntent.Deploy ? NamesOf(options.Keys) : [];
         response.Placement.AddRange(notes.Where(note => shown.Contains(note.Service)));
         return (request, response);
@@ -140,16 +121,14 @@ internal sealed class ProjectDeployment(
         return request;
     }
 
-    /// <summary>Names the services that need a start unless their tasks are replaced, and who starts them.</summary>
-    private async Task AddStartsAsync(
-        DeployStackRequest request, Revivals revivals, CancellationToken cancellationToken)
+    /// <summary>Names the services that need a start unless their tasks are replaced.</summary>
+    private void AddStarts(DeployStackRequest request, Revivals revivals)
     {
         var recreated = deployed.Where(revivals.MustRecreate).Select(state => state.Name);
         request.RecreatedServices.AddRange(recreated.Where(name => name != request.OneOffService?.Annotations.Name));
         var down = deployed.Where(state => revivals.MustStart(state, state)).Select(state => state.Name);
         request.StartingServices.AddRange(down.Intersect(request.Services.Select(NameOf)));
-        request.StartsServices = !request.DryRun
-            && await new ServiceCommander(globals, result).ManagersOrderStartsAsync(cancellationToken);
+        request.StartsServices = !request.DryRun;
     }
 
     /// <summary>The deployed services of a response that are to be started, and all of them.</summary>

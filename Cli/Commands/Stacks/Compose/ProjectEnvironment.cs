@@ -18,12 +18,6 @@ internal static class ProjectEnvironment
             return;
         }
 
-        var commander = new ServiceCommander(globals, result);
-        if (await commander.FindErrorAsync(NodeCapabilities.Environments, cancellationToken) is { } error)
-        {
-            StackReport.Warn(globals, [$"{error}; until then any environment can replace stack {stack}"]);
-        }
-
         var request = new DeployStackRequest { Name = stack, Environment = name, DryRun = true };
         var client = new StacksRpc.StacksClient(globals.Connect(result));
         await client.DeployStackAsync(request, cancellationToken: cancellationToken);

@@ -9,12 +9,12 @@ using Action = SwarmOrleans.Contracts.ServiceCommand.Types.Action;
 
 namespace SwarmOrleans.Cli.Commands.Stacks;
 
-/// <summary>What <c>compose up</c> does after the deployment: it waits, and sends any unstored starts.</summary>
+/// <summary>What <c>compose up</c> does after the deployment: it waits for the managers' starts.</summary>
 /// <param name="globals">The global options.</param>
 /// <param name="result">The command line.</param>
 /// <param name="response">The deployment's changes.</param>
 /// <param name="services">Its services.</param>
-/// <param name="toStart">The names of those that need a start command.</param>
+/// <param name="toStart">The names of those that the deployment starts.</param>
 internal sealed class UpCompletion(
     GlobalOptions globals,
     ParseResult result,
@@ -23,9 +23,6 @@ internal sealed class UpCompletion(
     List<string> toStart)
 {
     private readonly ServiceCommander _commander = new(globals, result);
-
-    /// <summary>The deployment has stored the starts, so the managers carry them out.</summary>
-    public required bool IsStored { get; init; }
 
     private IEnumerable<Service> Stopped =>
         toStart.Select(name => services.Single(service => service.Spec.Annotations.Name == name));
@@ -43,23 +40,11 @@ internal sealed class UpCompletion(
         return StackPlans.StatusOfPlan(response, startsServices: toStart.Count > 0);
     }
 
-    public async Task StartAtOnceAsync(CancellationToken cancellationToken)
+    public void ReportStarts()
     {
-        foreach (var service in Stopped)
+        foreach (var name in toStart)
         {
-            var name = service.Spec.Annotations.Name;
-            if (!IsStored && service.DependencyWait is { } wait)
-            {
-                StackReport.Warn(globals, [$"{name} stays stopped until \"swarmctl compose start\": {wait.Message}"]);
-                continue;
-            }
-
-            if (!IsStored)
-            {
-                await _commander.SendAsync(Action.Start, service, cancellationToken);
-            }
-
-            await _commander.Output.WriteLineAsync($"Starting service {name}");
+            _commander.Output.WriteLine($"Starting service {name}");
         }
     }
 
@@ -74,7 +59,6 @@ internal sealed class UpCompletion(
             Unchanged = ProjectDeployment.UnchangedIn(response),
             Migrations = migrations,
             Release = release,
-            IsStored = IsStored,
         };
         return start.RunAsync(Action.Start, toStart, cancellationToken);
     }
@@ -91,19 +75,9 @@ internal sealed class UpCompletion(
             Goal = flags.Goal(result)!.Value,
             Release = wait.Release,
             Tolerated = wait.Tolerated,
-            IsStored = IsStored,
         };
         wait.AwaitsRelease = start.Goal != WaitGoal.Started;
-        try
-        {
-            await wait.RunAsync(
-                stop => start.RunAsync(Action.Start, toStart, stop), flags.Limit(result), cancellationToken);
-        }
-        catch (CommandException e) when (cancellationToken.IsCancellationRequested && toStart.Count > 0 && !IsStored)
-        {
-            // Older managers go on with a rollout, but only this client sends the start commands.
-            var names = string.Join(", ", toStart);
-            throw new CommandException($"{e.Message}; run \"up\" again if these are down: {names}");
-        }
+        await wait.RunAsync(
+            stop => start.RunAsync(Action.Start, toStart, stop), flags.Limit(result), cancellationToken);
     }
 }

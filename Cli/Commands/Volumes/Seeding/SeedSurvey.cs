@@ -106,10 +106,6 @@ internal sealed class SeedSurvey(SeededVolumes.SeededVolumesClient client, Seede
         {
             Error = e.Status.Detail;
         }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            Error = "the manager needs a newer swarmd for this";
-        }
 
         return null;
     }

@@ -15,7 +15,6 @@ public static class AuditRecords
     /// <summary>A record without time and outcome.</summary>
     public static AuditRecord Of(Caller caller, string action, string target)
     {
-        ArgumentNullException.ThrowIfNull(caller);
         var role = caller.Role switch { CallerRole.None => "", CallerRole.ReadOnly => "read-only", var other => other.ToString().ToLowerInvariant() };
         return new AuditRecord { User = caller.Name, Role = role, FrontEnd = caller.FrontEnd, Action = action, Target = target };
     }
@@ -43,7 +42,6 @@ public static class AuditRecords
     /// <summary>The object that a request is about, by its name before the change.</summary>
     public static string TargetOf(StoreView view, object? request)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return request switch
         {
             CreateServiceRequest r => $"service {r.Spec?.Annotations?.Name}",

@@ -14,7 +14,6 @@ public static class DeployerRequests
     /// <exception cref="UseCaseException">It is denied.</exception>
     public static void Require(DeployerScope scope, string action, object? request)
     {
-        ArgumentNullException.ThrowIfNull(scope);
         if (Denial(scope, action, request) is { } denial)
         {
             throw denial;

@@ -11,7 +11,6 @@ public static class DeployerResponses
     /// <summary>The response as the deployer gets it. The argument is not modified.</summary>
     public static object Filter(DeployerScope scope, object response)
     {
-        ArgumentNullException.ThrowIfNull(scope);
         return response switch
         {
             GetServiceResponse r when !scope.Owns(r.Service) => new GetServiceResponse { Service = scope.Shown(r.Service) },

@@ -69,19 +69,13 @@ public sealed class GrantCatalog(ISwarmStore store)
     }
 
     /// <summary>Checks the stacks of a new credential or grant.</summary>
-    internal static void ValidateStacks(StoreView view, params IReadOnlyList<string> stacks)
+    internal static void ValidateStacks(params IReadOnlyList<string> stacks)
     {
         if (stacks.Count is 0 or > MaxStacksPerCredential || !stacks.All(StackPatterns.IsValid))
         {
             throw UseCaseException.Invalid(
                 $"stacks: must be 1 to {MaxStacksPerCredential} names of up to 64 letters, digits, '-', '_' and '.', "
                 + "or patterns that end in '-*'");
-        }
-
-        ManagerCapabilities.Require(view, NodeCapabilities.Deployers);
-        if (stacks.Any(StackPatterns.IsPattern))
-        {
-            ManagerCapabilities.Require(view, NodeCapabilities.StackPatterns);
         }
     }
 
@@ -91,7 +85,7 @@ public sealed class GrantCatalog(ISwarmStore store)
             await store.ViewAsync(cancellationToken),
             view =>
             {
-                ValidateStacks(view, stack);
+                ValidateStacks(stack);
                 var (cluster, grants) = (view.Cluster?.Clone() ?? throw UseCaseException.NotFound("cluster", "default"), view.EntryOf(stack).Clone());
                 cluster.StackGrants.Remove(grants);
                 change(view, grants);

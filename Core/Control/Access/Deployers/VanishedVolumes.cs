@@ -14,7 +14,6 @@ public static class VanishedVolumes
     /// <summary>The owned volumes that have no copy or claim, and that no service or task mounts.</summary>
     public static IReadOnlySet<string> In(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var patterns = StackPatterns.InUse(view);
         var names = (view.Cluster?.StackGrants ?? [])
             .Where(entry => StackPatterns.Cover(patterns, entry.Stack))

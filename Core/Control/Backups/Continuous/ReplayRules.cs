@@ -17,15 +17,9 @@ public static class ReplayRules
     public static string? ObstacleOn(StoreView view, string nodeId, BackupSnapshot point)
     {
         var node = view.Find<Node>(nodeId);
-        if (!NodeCapabilities.ContinuousBackups.IsSupportedBy(node))
+        if (!node.RunsSwarmd())
         {
-            return $"node {view.NodeName(nodeId)} cannot replay WAL; upgrade its swarmd";
-        }
-
-        var isContinued = point.Replay?.Base?.Wal is { } first && first.ChainId != point.Wal.ChainId;
-        if (isContinued && !WalFacts.KnowsForks(view, nodeId))
-        {
-            return $"its WAL continues an earlier chain; upgrade swarmd on {view.NodeName(nodeId)} and the managers";
+            return $"node {view.NodeName(nodeId)} does not run swarmd, so it cannot replay WAL";
         }
 
         var needed = point.Wal.Server.Architecture;

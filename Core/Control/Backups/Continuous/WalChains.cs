@@ -64,9 +64,9 @@ public static class WalChains
     }
 
     /// <summary>What a new spool on a node continues, if its bytes agree; null for nothing (BAK-100).</summary>
-    public static WalFork? ParentOf(StoreView view, WalStream row, string nodeId, WalReply described)
+    public static WalFork? ParentOf(WalStream row, WalReply described)
     {
-        if (row.History?.Tip is not { } tip || !WalFacts.KnowsForks(view, nodeId))
+        if (row.History?.Tip is not { } tip)
         {
             return null;
         }

@@ -113,20 +113,15 @@ public static class WalSources
         }
     }
 
-    /// <summary>Whether the store has something that an older manager would ignore, or could not read.</summary>
-    internal static bool NeedCapableManagers(StoreView view) =>
-        view.Count<WalStream>() > 0
-        || view.Find<BackupTarget>(BackupTarget.RowId)?.Settings is { Continuous: true } or { HasKeepHourly: true };
-
     /// <summary>Why a node can neither send nor receive; null if it can.</summary>
     internal static string? ObstacleOn(Node? node)
     {
-        if (!NodeCapabilities.ContinuousBackups.IsSupportedBy(node) || node!.Description.RunsProcesses())
+        if (!node.RunsSwarmd() || node!.Description.RunsProcesses())
         {
-            return "needs a current swarmd with the Docker executor";
+            return "needs swarmd with the Docker executor";
         }
 
-        return NodeCapabilities.ExecEnabled.IsSupportedBy(node) ? null : "has --disable-exec";
+        return node.AllowsExec() ? null : "has --disable-exec";
     }
 
     private static DatabaseKind? KindOf(ServiceSpec spec) => BackupLabels.PresetOf(spec) == DumpPreset.Postgres

@@ -21,21 +21,8 @@ public static class BackupLimits
     }
 
     /// <summary>Null for the agent's default.</summary>
-    /// <exception cref="UseCaseException">The node would ignore it.</exception>
-    public static TimeSpan? CommandTimeoutOf(BackupUnit unit, Node? node)
-    {
-        ArgumentNullException.ThrowIfNull(unit);
-        var timeout = unit.Mode == BackupMode.Command
-            ? Read(unit.Service?.Spec, BackupNames.CommandTimeoutLabel)
-            : null;
-        if (timeout is not null && !NodeCapabilities.BackupChecks.IsSupportedBy(node))
-        {
-            throw UseCaseException.Precondition(
-                $"its node does not support the label {BackupNames.CommandTimeoutLabel}; upgrade its swarmd");
-        }
-
-        return timeout;
-    }
+    public static TimeSpan? CommandTimeoutOf(BackupUnit unit) =>
+        unit.Mode == BackupMode.Command ? Read(unit.Service?.Spec, BackupNames.CommandTimeoutLabel) : null;
 
     /// <exception cref="UseCaseException">A label is invalid, or none of the service's modes uses it.</exception>
     internal static void Validate(ServiceSpec spec, List<BackupMode?> modes)

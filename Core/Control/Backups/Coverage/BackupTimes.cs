@@ -22,8 +22,6 @@ public static class BackupTimes
     public static DateTimeOffset? DueAt(
         BackupUnit unit, BackupRecord status, BackupSettings settings, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(unit);
-        ArgumentNullException.ThrowIfNull(status);
         if (status.AttemptedAt?.ToDateTimeOffset() is not { } attempted)
         {
             return CreationOf(status, now) + FirstDelay;
@@ -45,7 +43,6 @@ public static class BackupTimes
     public static DateTimeOffset OverdueAt(
         BackupUnit unit, BackupRecord status, BackupSettings settings, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(status);
         var period = PeriodOf(unit, settings, status.LastGood?.Snapshot.Time.ToDateTimeOffset() ?? now);
         var grace = period < Grace ? period.Value : Grace;
         if (status.LastGood is not { } good)
@@ -64,7 +61,6 @@ public static class BackupTimes
     /// <summary>The run of an attempt that starts now: that of its request, of its due time, or of a failure.</summary>
     public static string RunOf(BackupUnit unit, BackupRecord status, BackupSettings settings, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(status);
         if (status.IsRequested)
         {
             return status.Run;

@@ -12,7 +12,6 @@ public static class BackupUnits
     /// <summary>The state, the images if there are any, then the bind mounts and the volumes by name.</summary>
     public static List<BackupUnit> Of(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var clusterId = view.Cluster?.Id ?? "";
         List<BackupUnit> units = [new(BackupNames.State, BackupNames.State) { Owner = clusterId }];
         if (view.Count<StoredImage>() > 0)
@@ -35,7 +34,6 @@ public static class BackupUnits
     /// <exception cref="UseCaseException">It is no name of one.</exception>
     public static string RepositoryOf(string name)
     {
-        ArgumentNullException.ThrowIfNull(name);
         if (name is BackupNames.State or BackupNames.Images)
         {
             return name;
@@ -55,14 +53,12 @@ public static class BackupUnits
     /// <summary>The host of the snapshots that are made for a claim's slot.</summary>
     public static string OwnerOf(VolumeClaim claim)
     {
-        ArgumentNullException.ThrowIfNull(claim);
         return string.Create(CultureInfo.InvariantCulture, $"{claim.Service}.{claim.Slot}");
     }
 
     /// <summary>The unit of the claims on one node's copy of a named volume.</summary>
     public static BackupUnit OfClaims(StoreView view, IReadOnlyList<VolumeClaim> claims)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var users = MountUser.InOrder(claims.Select(claim => MountUser.Of(view, claim)));
         var first = users[0];
 
@@ -80,8 +76,6 @@ public static class BackupUnits
     /// </summary>
     public static bool MayChoose(StoreView view, VolumeClaim claim)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(claim);
         var user = MountUser.Of(view, claim);
         return !user.IsGuest || view.LocalVolumes.ClaimsOf(claim.Volume)
             .All(other => view.FindByName<Service>(other.Service)?.Owner == user.Service!.Owner);

@@ -15,7 +15,6 @@ public static class BindUnits
     /// <summary>The units of all nodes, also those that are not backed up.</summary>
     public static List<BackupUnit> Of(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var writers = BindMounts.WritersIn(view).ToLookup(user => user.Claim.NodeId);
         var readers = BindMounts.ReadersIn(view).ToLookup(user => user.Claim.NodeId);
         var units = new List<BackupUnit>();
@@ -60,20 +59,11 @@ public static class BindUnits
     }
 
     /// <summary>What a node is told about a unit that it is to back up or restore; null for a volume.</summary>
-    /// <exception cref="UseCaseException">Its agent is too old.</exception>
     public static BindSource? SourceFor(StoreView view, BackupUnit unit, string nodeId)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(unit);
         if (unit.Bind is null)
         {
             return null;
-        }
-
-        if (!NodeCapabilities.BindBackups.IsSupportedBy(view.Find<Node>(nodeId)))
-        {
-            throw UseCaseException.Precondition(
-                $"node {view.NodeName(nodeId)} does not support backups of bind mounts; upgrade its swarmd");
         }
 
         var spelling = unit.Claims.FirstOrDefault(claim => LocalMounts.Normalize(claim.Volume) == unit.Volume)?.Volume;
@@ -87,7 +77,6 @@ public static class BindUnits
     /// <summary>The slots that a restore is for, as hosts of snapshots. Their claims need not be stored.</summary>
     public static List<string> OwnersOf(VolumeRestore restore)
     {
-        ArgumentNullException.ThrowIfNull(restore);
         return [.. restore.ClaimIds.Select(id => string.Join('.', id.Split('/').Take(2))).Distinct()];
     }
 

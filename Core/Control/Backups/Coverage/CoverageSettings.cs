@@ -9,16 +9,9 @@ namespace SwarmOrleans.Control.Backups;
 internal static class CoverageSettings
 {
     /// <summary>The settings to store. A swarm that has backups keeps its choice unless the request has one.</summary>
-    /// <exception cref="UseCaseException">A manager would ignore the request's choice.</exception>
     public static BackupSettings Resolve(StoreView view, BackupSettings requested)
     {
-        if (requested.BindMounts)
-        {
-            ManagerCapabilities.Require(view, NodeCapabilities.BindBackups);
-        }
-
-        var usual = view.Find<BackupTarget>(BackupTarget.RowId)?.Settings.BindMounts
-            ?? ManagerCapabilities.AllSupport(view, NodeCapabilities.BindBackups);
+        var usual = view.Find<BackupTarget>(BackupTarget.RowId)?.Settings.BindMounts ?? true;
         var settings = requested.HasBindMounts ? requested : new BackupSettings(requested) { BindMounts = usual };
         var wasContinuous = view.Find<BackupTarget>(BackupTarget.RowId) is { Settings.Continuous: true };
         return wasContinuous && !settings.HasContinuous ? new BackupSettings(settings) { Continuous = true } : settings;

@@ -4,6 +4,7 @@ using SwarmOrleans.Contracts.Databases;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Images;
 using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
 using State = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
@@ -46,12 +47,7 @@ internal sealed class UpgradePlans(StoreView view, UpgradeDatabaseRequest reques
             throw Refusal("it must be running, with the image that fits its data; deploy that with its mount first");
         }
 
-        RestoreRows.RequireReversible(view, task.NodeId);
-        if (!NodeCapabilities.DatabaseUpgrades.IsSupportedBy(view.Find<Node>(task.NodeId)))
-        {
-            throw Refusal($"node {view.NodeName(task.NodeId)} does not support database upgrades; upgrade its swarmd");
-        }
-
+        OperationPlans.RequireAgent(view, task.NodeId);
         return task;
     }
 

@@ -14,7 +14,6 @@ public sealed class UpgradeWrites(
         UpgradeDatabaseRequest request, CancellationToken cancellationToken)
     {
         var view = await store.ViewAsync(cancellationToken);
-        ManagerCapabilities.Require(view, NodeCapabilities.DatabaseUpgrades);
         var plans = new UpgradePlans(view, request);
         var task = plans.FindServer();
         RestoreReply reply;

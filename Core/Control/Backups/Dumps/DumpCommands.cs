@@ -10,9 +10,6 @@ public static class DumpCommands
     /// <summary>How the dump of a successful command was made; null if its task is gone.</summary>
     public static DumpOrigin? OriginOf(StoreView view, BackupCommand command, BackupReply reply)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(command);
-        ArgumentNullException.ThrowIfNull(reply);
         if (view.Find<SwarmTask>(command.TaskId) is not { } task)
         {
             return null;

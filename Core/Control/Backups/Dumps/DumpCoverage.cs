@@ -6,10 +6,6 @@ namespace SwarmOrleans.Control.Backups;
 /// <summary>Finds the files of a dumped volume that no backup has (BAK-45). Pure.</summary>
 internal static class DumpCoverage
 {
-    /// <summary>A manager of an earlier release would restore a dump without its files, or make no fallback.</summary>
-    public static bool NeedsCapableManagers(StoreView view) => view.All<BackupRecord>().Any(record =>
-        record is { LastGood.Snapshot.Contents.FilesBytes: > 0 } or { Fallback: not null, LoadError: not "" });
-
     /// <summary>The users that write to the volume, besides the service that dumps it.</summary>
     public static IEnumerable<MountUser> OtherWritersOf(StoreView view, BackupUnit unit) => unit.Claims
         .Where(claim => claim.Service != unit.Claims[0].Service)

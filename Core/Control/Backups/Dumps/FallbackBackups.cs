@@ -116,13 +116,6 @@ public static class FallbackBackups
             return $"its service has the label {BackupNames.FallbackLabel}=false";
         }
 
-        var isSupported = ManagerCapabilities.AllSupport(view, NodeCapabilities.DumpContents)
-            && NodeCapabilities.DumpContents.IsSupportedBy(view.Find<Node>(unit.NodeId));
-        if (!isSupported)
-        {
-            return "its node or a manager has an older swarmd";
-        }
-
         return SecondVolumesOf(view, unit).Find(other => other.Unit is not { Gap: BackupGap.None }) is { } excluded
             ? $"the server also has data in {excluded.Directory.Mount}, which is not backed up"
             : null;

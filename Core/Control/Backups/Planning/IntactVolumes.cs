@@ -12,12 +12,7 @@ internal static class IntactVolumes
     {
         var isWholeProject = wish.Request is { Project.Length: > 0, LostNodeId: "", Only.Count: 0 };
         var restored = sources.FindAll(source => source is { Snapshot: not null, HasLoss: true });
-        if (!isWholeProject || !ManagerCapabilities.AllSupport(view, NodeCapabilities.PartialRestores))
-        {
-            yield break;
-        }
-
-        if (restored.DistinctBy(source => source.Row.Volume).Count() < 2)
+        if (!isWholeProject || restored.DistinctBy(source => source.Row.Volume).Count() < 2)
         {
             yield break;
         }

@@ -54,7 +54,6 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
     /// <exception cref="UseCaseException">None fits, or several do.</exception>
     public BackupSnapshot From(IReadOnlyList<BackupSnapshot> snapshots, string wanted)
     {
-        ArgumentNullException.ThrowIfNull(snapshots);
         if (snapshots.Count == 0)
         {
             var kind = UnreadableIds.Count > 0 ? "readable " : "";

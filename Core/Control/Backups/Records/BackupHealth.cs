@@ -18,7 +18,6 @@ public static class BackupHealth
     /// <summary>The records of the units that share a repository.</summary>
     public static List<BackupRecord> RecordsOf(StoreView view, string repository)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var prefix = $"{repository}/";
         var records = view.All<BackupRecord>()
             .Where(record => record.Id == repository || record.Id.StartsWith(prefix, StringComparison.Ordinal));
@@ -32,7 +31,6 @@ public static class BackupHealth
     /// <summary>The series that recoveries have started, up to this swarm's own.</summary>
     public static IReadOnlyList<long> KnownSeries(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return view.Find<Recovery>(Recovery.RowId)?.Series ?? [];
     }
 
@@ -71,14 +69,12 @@ public static class BackupHealth
     /// <summary>Whether a check of the record's repository is running, or waits to.</summary>
     public static bool IsCheckPending(StoreView view, BackupRecord record, BackupSettings settings, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(record);
         return record.CheckRequest is not null || IsDue(view, record, settings, now);
     }
 
     /// <summary>A restore's download takes no lock, and pruning would move the data that it reads.</summary>
     public static bool IsDownloading(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return view.All<VolumeRestore>().Any(restore => restore.Stage == VolumeRestore.Types.Stage.Downloading);
     }
 
@@ -100,10 +96,6 @@ public static class BackupHealth
             .Select(restore => BackupNames.RepositoryOf(restore.Progress.BackupOf, restore.Snapshot.Mode));
         return Of(view, repository).IsSuspect || failed.Contains(repository);
     }
-
-    /// <summary>A manager of an earlier release would write to the wrong series, or ignore the schedule.</summary>
-    internal static bool NeedsCapableManagers(StoreView view) =>
-        OwnSeries(view) > 0 || view.Find<BackupTarget>(BackupTarget.RowId) is { Settings.CheckSchedule.Length: > 0 };
 
     private static bool IsDue(StoreView view, BackupRecord record, BackupSettings settings, DateTimeOffset now)
     {

@@ -23,8 +23,6 @@ public static class RetentionGuard
     /// <summary>Whether the target's backups may have been kept by a longer retention, which is not known.</summary>
     public static bool IsInDoubt(StoreView view, EnableBackupsRequest request)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(request);
         var isChosen = ExplicitIn(request) is { Last: true, Daily: true, Weekly: true, Monthly: true };
         return !isChosen && !KnownIn(view).Exists(known => known.TargetHash == HashOf(request.Access));
     }
@@ -32,8 +30,6 @@ public static class RetentionGuard
     /// <summary>A line for each number that is stored higher than it was requested.</summary>
     public static IEnumerable<string> WarningsOf(BackupSettings requested, BackupSettings stored)
     {
-        ArgumentNullException.ThrowIfNull(requested);
-        ArgumentNullException.ThrowIfNull(stored);
         (string Flag, uint Requested, uint Stored)[] numbers =
         [
             ("--keep-last", requested.KeepLast, stored.KeepLast),

@@ -165,14 +165,9 @@ internal sealed class LostVolumes(RecoveryState state)
 
     private string? ProblemOf(Node node, List<VolumeRestore> group)
     {
-        if (!NodeCapabilities.OffsiteBackups.IsSupportedBy(node) || node.Description.RunsProcesses())
+        if (!node.RunsSwarmd() || node.Description.RunsProcesses())
         {
             return "it cannot restore volumes";
-        }
-
-        if (group.Exists(restore => restore.Bind is not null) && !NodeCapabilities.BindBackups.IsSupportedBy(node))
-        {
-            return "it cannot restore bind mounts";
         }
 
         // Replicas have copies of their own, under one name.

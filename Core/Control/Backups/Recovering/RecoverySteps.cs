@@ -9,7 +9,6 @@ public static class RecoverySteps
     /// <summary>Independent transactions; empty while there is only waiting to do.</summary>
     public static List<StoreTransaction> Next(RecoveryState state)
     {
-        ArgumentNullException.ThrowIfNull(state);
         if (LostPins.Next(state) is { } pin)
         {
             return [pin];

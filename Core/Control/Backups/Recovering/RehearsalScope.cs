@@ -24,7 +24,6 @@ public sealed class RehearsalScope
     /// <exception cref="FormatException">A name is unknown, or a service must not run in a rehearsal.</exception>
     public static RehearsalScope Of(StoreView backup, IEnumerable<string> names)
     {
-        ArgumentNullException.ThrowIfNull(backup);
         var all = backup.All<Service>().Where(service => !service.PendingDelete).ToList();
         var services = names.SelectMany(name => Find(all, name))
             .DistinctBy(service => service.Id)
@@ -46,7 +45,6 @@ public sealed class RehearsalScope
     /// <summary>A service's name.</summary>
     public static string NameOf(Service service)
     {
-        ArgumentNullException.ThrowIfNull(service);
         return service.Spec.Annotations.Name;
     }
 

@@ -13,7 +13,6 @@ public static class BackupListing
     /// <summary>The target, every unit, and the restores that have not ended.</summary>
     public static ListBackupsResponse Of(StoreView view, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var target = view.Find<BackupTarget>(BackupTarget.RowId);
         var recovery = view.Find<Recovery>(Recovery.RowId);
         var response = new ListBackupsResponse

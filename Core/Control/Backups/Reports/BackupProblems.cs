@@ -19,7 +19,6 @@ public static class BackupProblems
     /// <summary>Assesses every unit and restore.</summary>
     public static List<Symptom> Of(StoreView view, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var symptoms = RestoreProblems.Of(view, now);
         if (view.Find<Recovery>(Recovery.RowId) is { IsRehearsal: true })
         {

@@ -52,11 +52,6 @@ internal static class RestoreRemedies
     public static List<string> EffectsOf(
         StoreView view, IEnumerable<(BackupUnit Unit, BackupSnapshot Snapshot)> volumes, string targetId)
     {
-        if (!RestoreFacts.IsReversibleOn(view, targetId))
-        {
-            return ["nothing is set aside, since a node runs an earlier release"];
-        }
-
         var ids = NewIds();
         var rows =
             from volume in volumes

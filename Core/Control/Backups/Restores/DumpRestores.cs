@@ -38,7 +38,7 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
         var task = view.Tasks.OfService(loader.Id)
             .Where(task => task.Spec.Container?.Image == loader.ActiveSpec().Task.Container?.Image)
             .Where(task => task.Status?.Container?.ContainerId.Length > 0)
-            .Where(task => view.IsConnected(task.NodeId) && IsCapable(task.NodeId))
+            .Where(task => view.IsConnected(task.NodeId) && view.Find<Node>(task.NodeId).RunsSwarmd())
             .MaxBy(task => (task.NodeId == row.TargetNodeId, task.Meta.CreatedAt?.Seconds));
         var command = task is null ? null : DumpCommands.CheckOf(view, task, row.Snapshot.Contents);
         return command is null ? null : (task!.NodeId, command);
@@ -55,11 +55,6 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
         var all = new DumpContents(own) { Directories = { record?.LastGood?.Snapshot.Contents?.Directories ?? [] } };
         var others = SecondVolume.AllOf(view, server, all);
         WarnOfGaps(row, record);
-        if (!IsCapable(row.TargetNodeId) || !ManagerCapabilities.AllSupport(view, NodeCapabilities.DumpContents))
-        {
-            RequireOnlyDump(row, own, others);
-            return;
-        }
 
         // With its own files, the present content has no part in the restored one.
         var directories = own.FilesId.Length > 0 ? own.Directories : all.Directories.Concat(expected);
@@ -110,8 +105,6 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
         RestoreRows.SetSnapshot(view, companion, snapshot, plan);
     }
 
-    private bool IsCapable(string nodeId) => NodeCapabilities.DumpContents.IsSupportedBy(view.Find<Node>(nodeId));
-
     private BackupRecord? RecordOf(VolumeRestore row) => BindUnits.OwnersOf(row)
         .Select(owner => view.Find<BackupRecord>($"{BackupNames.RepositoryOf(row.Volume)}/{owner}"))
         .FirstOrDefault(record => record is not null);
@@ -121,19 +114,6 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
         var user = MountUser.Of(view, claim);
         var mounts = user.Service?.ActiveSpec().Task.Container?.Mounts ?? [];
         return mounts.Where(mount => mount.Source == user.Mount?.Source);
-    }
-
-    private void RequireOnlyDump(VolumeRestore row, DumpContents contents, List<SecondVolume> others)
-    {
-        var older = $"{row.TargetNodeName} or a manager has an older swarmd";
-        if (contents.FilesBytes > 0 || others.Count > 0)
-        {
-            throw UseCaseException.Precondition(
-                $"backup {BackupNames.ShortId(row.Snapshot)} of {row.Title()} has more than a dump, and {older}; "
-                + "upgrade it");
-        }
-
-        plan.Warnings.Add($"any files beside the database in {row.Title()} may be set aside too, because {older}");
     }
 
     private void WarnOfGaps(VolumeRestore row, BackupRecord? record)

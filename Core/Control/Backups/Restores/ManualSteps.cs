@@ -12,7 +12,7 @@ namespace SwarmOrleans.Control.Backups;
 /// </summary>
 internal static class ManualSteps
 {
-    public const string Label = NodeCapabilities.SettingLabelPrefix + "restore-step";
+    public const string Label = SettingLabels.Prefix + "restore-step";
 
     private const int MaxLength = 1000;
 

@@ -140,7 +140,6 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
 
     private void RequireValid()
     {
-        ManagerCapabilities.Require(view, NodeCapabilities.Restores);
         if (request.Project.Length == 0 && request.LostNodeId.Length == 0)
         {
             throw UseCaseException.Invalid("specify PROJECT or --lost-node");
@@ -297,7 +296,7 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
     {
         if (request.NodeId.Length > 0)
         {
-            RestoreRows.RequireReversible(view, request.NodeId);
+            OperationPlans.RequireAgent(view, request.NodeId);
         }
 
         var slots = group.SelectMany(unit => unit.Claims).Select(BackupUnits.OwnerOf).ToHashSet();
@@ -326,9 +325,9 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
 
     private string? ProblemOf(Node node, List<BackupUnit> group, List<Service> users)
     {
-        if (!NodeCapabilities.Restores.IsSupportedBy(node) || node.Description.RunsProcesses())
+        if (!node.RunsSwarmd() || node.Description.RunsProcesses())
         {
-            return "it needs a current swarmd with the Docker executor";
+            return "it needs swarmd with the Docker executor";
         }
 
         // Replicas have copies of their own, under one name.

@@ -146,6 +146,6 @@ internal static class RestoreClaims
         TargetNodeId = row.TargetNodeId,
         TargetNodeName = row.TargetNodeName,
         ServiceIds = { row.Progress.UserIds },
-        StartVersion = CopyIdentities.AreEnabled(view) ? view.Version + 1 : 0,
+        StartVersion = view.Version + 1,
     };
 }

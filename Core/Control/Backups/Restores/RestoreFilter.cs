@@ -17,7 +17,7 @@ internal static class RestoreFilter
     /// <param name="items">All that the command would take.</param>
     /// <param name="volumeOf">An item's volume or path.</param>
     /// <param name="usersOf">The services that mount an item.</param>
-    /// <exception cref="UseCaseException">A name means none of them, or a manager is too old.</exception>
+    /// <exception cref="UseCaseException">A name means none of them.</exception>
     public static List<T> Apply<T>(
         StoreView view,
         IReadOnlyList<string> names,
@@ -30,7 +30,6 @@ internal static class RestoreFilter
             return items;
         }
 
-        ManagerCapabilities.Require(view, NodeCapabilities.PartialRestores);
         foreach (var name in names.Where(name => !items.Exists(item => Means(name, item))))
         {
             var volumes = items.Select(volumeOf).Distinct().Take(MaxListed).DefaultIfEmpty("there is none");

@@ -57,7 +57,7 @@ public static class RestoreRows
     /// <summary>The row for what is backed up as one unit.</summary>
     public static VolumeRestore Of(StoreView view, BackupUnit unit, string targetId, IIdSource ids)
     {
-        RequireReversible(view, targetId);
+        OperationPlans.RequireAgent(view, targetId);
         var row = new VolumeRestore
         {
             Id = ids.NewId(),
@@ -104,7 +104,6 @@ public static class RestoreRows
             throw UseCaseException.Invalid("--backup-of: a bind mount can take only the backup of another bind mount");
         }
 
-        RequireReversible(view, row.TargetNodeId);
         row.Progress.BackupOf = LocalMounts.Normalize(name);
     }
 
@@ -228,19 +227,6 @@ public static class RestoreRows
         if (stopped.Count > 0)
         {
             plan.Warnings.Add($"these services will stay stopped: {string.Join(", ", stopped.Select(s => s.Name))}");
-        }
-    }
-
-    /// <summary>Refuses a node that cannot set content aside.</summary>
-    public static void RequireReversible(StoreView view, string nodeId)
-    {
-        ManagerCapabilities.Require(view, NodeCapabilities.Restores);
-        OperationPlans.RequireAgent(view, nodeId);
-        if (!RestoreFacts.IsReversibleOn(view, nodeId))
-        {
-            throw UseCaseException.Precondition(
-                $"node {view.NodeName(nodeId)} does not support {NodeCapabilities.Restores.Feature}; "
-                + "upgrade its swarmd");
         }
     }
 

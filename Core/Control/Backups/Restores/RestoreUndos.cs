@@ -235,7 +235,7 @@ internal static class RestoreUndos
         var isGone = LocalMounts.IsBind(row.Volume) ? copy is { Source.IsMissing: true } : copy?.IsMissing != false;
         if (!row.ChangesNode())
         {
-            RestoreRows.RequireReversible(view, home);
+            OperationPlans.RequireAgent(view, home);
             if (!row.Progress.IsStepDone)
             {
                 throw UseCaseException.Precondition(

@@ -77,7 +77,6 @@ public sealed class RestoreWrites(
     public async Task<List<VolumeRestore>> UndoAsync(NamedRestoreRequest request, CancellationToken cancellationToken)
     {
         var view = await store.ViewAsync(cancellationToken);
-        ManagerCapabilities.Require(view, NodeCapabilities.Restores);
         var rows = RestoreUndos.Of(view, request, ids, time.GetUtcNow());
         await InspectAsync(rows, cancellationToken);
         return await BeginAsync(rows, cancellationToken);
@@ -103,7 +102,7 @@ public sealed class RestoreWrites(
 
         foreach (var row in rows)
         {
-            RestoreRows.RequireReversible(view, row.TargetNodeId);
+            OperationPlans.RequireAgent(view, row.TargetNodeId);
             RestoreFacts.RequireNoRestoreOf(view, row.TargetNodeId, row.Progress.AsideName);
         }
 

@@ -14,9 +14,7 @@ public static class VolumeRestores
     /// <summary>A new row for a checked operation, without its snapshot.</summary>
     public static VolumeRestore For(StoreView view, VolumeOperation operation, string id)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(operation);
-        BackupCommands.RequireAgent(view, operation.TargetNodeId);
+        OperationPlans.RequireAgent(view, operation.TargetNodeId);
         var claims = view.LocalVolumes.ClaimsOf(operation.Volumes[0]).Where(c => operation.NodeIds.Contains(c.NodeId));
         return new VolumeRestore
         {
@@ -65,7 +63,6 @@ public static class VolumeRestores
     /// <exception cref="UseCaseException">The snapshot is a dump, and no service has a restore command.</exception>
     public static void RequireLoader(StoreView view, VolumeRestore restore)
     {
-        ArgumentNullException.ThrowIfNull(restore);
         if (restore.Snapshot.Mode == BackupMode.Command && LoaderOf(view, restore) is null)
         {
             throw UseCaseException.Precondition(
@@ -77,8 +74,6 @@ public static class VolumeRestores
     /// <summary>The command that loads the dump, without its target and item; null while no task is ready.</summary>
     public static BackupCommand? LoadOf(StoreView view, VolumeRestore restore)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(restore);
         var claim = LoaderOf(view, restore);
         if (claim?.NodeId != restore.TargetNodeId || BackupCommands.LoadingTaskOf(view, claim) is not { } task)
         {
@@ -88,27 +83,9 @@ public static class VolumeRestores
         return DumpCommands.LoadOf(view, task, restore.Snapshot);
     }
 
-    /// <summary>The row after the volume's content has been replaced.</summary>
-    public static VolumeRestore Installed(VolumeRestore restore)
-    {
-        ArgumentNullException.ThrowIfNull(restore);
-        if (restore.Snapshot.Mode != BackupMode.Command)
-        {
-            return new VolumeRestore(restore) { Stage = Stage.Done, Note = "", Error = "" };
-        }
-
-        return new VolumeRestore(restore)
-        {
-            Stage = Stage.Loading,
-            Note = "waiting for a task to be ready for the restore command",
-            Error = "",
-        };
-    }
-
     /// <summary>The row after a step has failed.</summary>
     public static VolumeRestore Failed(VolumeRestore restore, string error)
     {
-        ArgumentNullException.ThrowIfNull(restore);
         var failed = new VolumeRestore(restore) { Error = error, Note = "" };
         if (restore.Stage == Stage.Loading)
         {
@@ -138,16 +115,10 @@ public static class VolumeRestores
         return failed;
     }
 
-    /// <summary>The row after a load whose end nobody has seen. It begins again with an empty volume.</summary>
-    public static VolumeRestore Reloaded(VolumeRestore restore) => new(restore)
-    {
-        Stage = Stage.Waiting,
-        SourceNodeId = "",
-        Force = true,
-        IsLoadStarted = false,
-        ReplacesUnfinished = true,
-        Note = "the restore command was interrupted, and starts again",
-    };
+    /// <summary>The row after a restore of 0.2.0 was given up. A recovery begins its restore again.</summary>
+    public static VolumeRestore Abandoned(VolumeRestore restore) => Failed(
+        restore,
+        "it was begun in the way of version 0.2.0, which this version cannot continue; restore the volume again");
 
     /// <summary>Adds the end of a volume's restores to a transaction, and returns one of them, or null.</summary>
     internal static VolumeRestore? Cancel(StoreTransaction transaction, StoreView view, LocalVolumeRequest request)
@@ -178,11 +149,6 @@ public static class VolumeRestores
     /// <summary>The claim whose service has a restore command; null if none has.</summary>
     internal static VolumeClaim? LoaderOf(StoreView view, VolumeRestore restore) =>
         restore.ClaimsIn(view).Find(c => CanLoad(view, c) && BackupUnits.MayChoose(view, c));
-
-    /// <summary>Whether the store has something of restores that an older manager would ignore.</summary>
-    internal static bool AreInUse(StoreView view) =>
-        view.All<VolumeRestore>().Any(row => row.IsInProgress() || RestoreFacts.HasSetAside(view, row))
-        || view.All<Service>().Any(service => UndoneMigrations.IsDue(view, service));
 
     private static void Replace(StoreTransaction transaction, VolumeRestore other)
     {

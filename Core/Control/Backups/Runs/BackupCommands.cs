@@ -16,10 +16,7 @@ public static class BackupCommands
     public static BackupCommand For(
         StoreView view, IReadOnlyList<BackupUnit> job, BackupSettings settings, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(job);
-        ArgumentNullException.ThrowIfNull(settings);
-        RequireAgent(view, job[0].NodeId);
+        OperationPlans.RequireAgent(view, job[0].NodeId);
         var limit = job.Min(unit => unit.Service is null ? null : BackupLabels.PauseLimitOf(unit.Service.Spec));
         var command = new BackupCommand { Mode = job[0].Mode, PauseLimit = limit?.ToDuration() ?? settings.PauseLimit };
         foreach (var unit in job)
@@ -49,18 +46,6 @@ public static class BackupCommands
         return command;
     }
 
-    /// <exception cref="UseCaseException">The node cannot serve backups now.</exception>
-    public static void RequireAgent(StoreView view, string nodeId)
-    {
-        ArgumentNullException.ThrowIfNull(view);
-        OperationPlans.RequireAgent(view, nodeId);
-        if (!NodeCapabilities.OffsiteBackups.IsSupportedBy(view.Find<Node>(nodeId)))
-        {
-            throw UseCaseException.Precondition(
-                $"node {view.NodeName(nodeId)} does not support off-site backups; upgrade its swarmd");
-        }
-    }
-
     /// <summary>The task of a claim's slot that is ready on the claim's node; null if there is none.</summary>
     internal static SwarmTask? ReadyTaskOf(StoreView view, VolumeClaim claim)
     {
@@ -69,13 +54,11 @@ public static class BackupCommands
             task => task.ServiceId == serviceId && task.Slot == claim.Slot && task.IsWanted() && task.IsServing());
     }
 
-    /// <summary>The task that a dump can be sent to. An agent that waits for the server needs no ready one.</summary>
+    /// <summary>The task that a dump can be sent to. With a preset, the agent waits for the server.</summary>
     internal static SwarmTask? LoadingTaskOf(StoreView view, VolumeClaim claim)
     {
         var service = view.FindByName<Service>(claim.Service);
-        var awaitsServer = BackupLabels.PresetOf(service?.ActiveSpec()) is not null
-            && NodeCapabilities.DumpContents.IsSupportedBy(view.Find<Node>(claim.NodeId));
-        if (!awaitsServer)
+        if (BackupLabels.PresetOf(service?.ActiveSpec()) is null)
         {
             return ReadyTaskOf(view, claim);
         }
@@ -96,12 +79,6 @@ public static class BackupCommands
         if (DumpCommands.DumpOf(view, task) is not { } dump)
         {
             throw UseCaseException.Precondition($"{slot} still runs a spec that has no backup command");
-        }
-
-        if (dump.ClosingLine.Length > 0 && !NodeCapabilities.BackupPresets.IsSupportedBy(view.Find<Node>(unit.NodeId)))
-        {
-            throw UseCaseException.Precondition(
-                $"node {view.NodeName(unit.NodeId)} does not support backup presets; upgrade its swarmd");
         }
 
         dump.PausesWriters = DumpCoverage.OtherWritersOf(view, unit).Any(user => user.Mode >= BackupMode.Pause);

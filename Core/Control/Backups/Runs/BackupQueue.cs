@@ -25,8 +25,6 @@ public static class BackupQueue
         IReadOnlyList<IReadOnlyList<BackupUnit>> running,
         DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(running);
         var jobs = new List<List<BackupUnit>>();
         var busyUnits = running.SelectMany(job => job).ToList();
         var busy = busyUnits.SelectMany(ResourcesOf).ToHashSet();

@@ -35,14 +35,12 @@ public static class BackupTrials
     /// <summary>The work that a running trial must end for; null if there is none.</summary>
     public static string? RivalOf(StoreView view, BackupUnit unit, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(unit);
         return RivalOf(view, unit, BaseBackups.WithAllUnits(view), now);
     }
 
     /// <summary>Whether the unit's backups get trials.</summary>
     public static bool IsWanted(BackupUnit unit)
     {
-        ArgumentNullException.ThrowIfNull(unit);
         var isUsual = unit.Preset.Length > 0 || unit.Mode == BackupMode.Base;
         return unit.Exclusion.Length == 0 && (BackupLabels.TrialOf(unit.Service?.Spec) ?? isUsual);
     }
@@ -50,7 +48,6 @@ public static class BackupTrials
     /// <summary>The writes that note successful restores in the records of their backups.</summary>
     public static IEnumerable<StoreTransaction> NoteRestores(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return
             from row in view.All<VolumeRestore>()
             where row.Progress is { Outcome: Outcome.Succeeded, Source: Source.Snapshot, EndedAt: not null }

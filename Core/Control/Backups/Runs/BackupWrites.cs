@@ -17,7 +17,6 @@ public sealed class BackupWrites(ISwarmStore store)
     /// <summary>The stored target.</summary>
     public static BackupTarget TargetIn(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         if (view.Find<BackupTarget>(BackupTarget.RowId) is not { } target)
         {
             throw UseCaseException.Precondition("backups are off; run \"swarmctl backup enable\"");
@@ -29,24 +28,12 @@ public sealed class BackupWrites(ISwarmStore store)
     /// <summary>The target that a request describes. Nothing is stored or contacted.</summary>
     public async Task<BackupTarget> CheckAsync(EnableBackupsRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         if (ErrorOf(request) is { } error)
         {
             throw UseCaseException.Invalid(error);
         }
 
         var view = await store.ViewAsync(cancellationToken);
-        ManagerCapabilities.Require(view, NodeCapabilities.OffsiteBackups);
-        if (request.Settings.CheckSchedule.Length > 0)
-        {
-            ManagerCapabilities.Require(view, NodeCapabilities.BackupChecks);
-        }
-
-        if (request.Settings is { Continuous: true } or { HasKeepHourly: true })
-        {
-            ManagerCapabilities.Require(view, NodeCapabilities.ContinuousBackups);
-        }
-
         RequireNoRehearsal(view);
         if (view.Find<BackupTarget>(BackupTarget.RowId)?.Access.Url != request.Access.Url)
         {
@@ -114,12 +101,10 @@ public sealed class BackupWrites(ISwarmStore store)
     /// <summary>Requests checks, and returns the IDs of their statuses.</summary>
     public Task<List<string>> RequestChecksAsync(CheckBackupsRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         return RequestAsync(request.Names, Request, cancellationToken);
 
         void Request(StoreView view, BackupRecord record)
         {
-            ManagerCapabilities.Require(view, NodeCapabilities.BackupChecks);
             record.CheckRequest = new CheckRequest { Version = view.Version, RemoveDamaged = request.RemoveDamaged };
 
             // Any damage that the record names afterwards is news, whichever check or backup has found it.

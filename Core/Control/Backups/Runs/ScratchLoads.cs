@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Backups;
@@ -14,9 +15,6 @@ public static class ScratchLoads
     /// <exception cref="UseCaseException">It cannot run.</exception>
     public static BackupCommand For(StoreView view, BackupUnit unit, VerifyBackupRequest request)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(unit);
-        ArgumentNullException.ThrowIfNull(request);
         var node = view.NodeName(unit.NodeId);
         if (request.MemoryBytes is not (0 or >= MinMemoryBytes))
         {
@@ -28,12 +26,7 @@ public static class ScratchLoads
             throw UseCaseException.Invalid($"node: a dump is loaded beside its task, on {node}");
         }
 
-        BackupCommands.RequireAgent(view, unit.NodeId);
-        if (!NodeCapabilities.BackupChecks.IsSupportedBy(view.Find<Node>(unit.NodeId)))
-        {
-            throw UseCaseException.Precondition($"node {node} does not support scratch tasks; upgrade its swarmd");
-        }
-
+        OperationPlans.RequireAgent(view, unit.NodeId);
         var owner = BackupUnits.OwnerOf(unit.Claims[0]);
         if (BackupCommands.ReadyTaskOf(view, unit.Claims[0]) is not { } task)
         {

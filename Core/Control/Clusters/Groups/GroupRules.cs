@@ -78,7 +78,7 @@ public static class GroupRules
     {
         if (!AreApart(own, other))
         {
-            // A forced start of an earlier version leaves the group's ID as it is.
+            // A forced start before 0.6.0 has left the group's ID as it was.
             var excludeEachOther = !own.Members.Contains(other.Leader) || !other.Members.Contains(own.Leader);
             return HasLeader(own) && HasLeader(other) && own.Leader != other.Leader && excludeEachOther;
         }

@@ -12,7 +12,6 @@ public static class ImageIndexes
     /// <summary>The image for a task of the node, or without a task ID for a prefetch; null if it is unknown.</summary>
     public static string? PlatformImageFor(StoreView view, string nodeId, string image, string taskId)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var platform = NodePlatform.Of(view.Find<Node>(nodeId))?.ToString() ?? "";
         var digest = ImageUses.TasksPulling(view, nodeId, image, taskId)
             .Select(task => Find(view, RegistryCopies.StackOf(task.ServiceAnnotations) ?? "", image))

@@ -27,14 +27,7 @@ public static class LiveViews
             return $"node {node.DisplayName()} is DOWN";
         }
 
-        if (!NodeCapabilities.LiveTasks.IsSupportedBy(node))
-        {
-            return $"node {node.DisplayName()} is a stock Docker engine or runs an older swarmd";
-        }
-
-        // Its silo could host the grain.
-        var hasOlderManager = !ManagerCapabilities.AllSupport(view, NodeCapabilities.LiveTasks);
-        return hasOlderManager ? "a manager runs an older swarmd" : null;
+        return node.RunsSwarmd() ? null : $"node {node.DisplayName()} is a stock Docker engine";
     }
 
     /// <summary>The store's view alone, with the reason if more was expected.</summary>

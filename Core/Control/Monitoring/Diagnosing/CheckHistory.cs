@@ -21,7 +21,6 @@ public sealed class CheckHistory(string managerId)
     /// <summary>Adds a report, unless it is the latest one already.</summary>
     public void Add(CheckReport report, bool needsConfirmation = true)
     {
-        ArgumentNullException.ThrowIfNull(report);
         var key = (CheckReports.NodeIdOf(report), report.Manager is not null);
         var known = _reports.GetValueOrDefault(key);
         if (known?.Latest.Id == report.Id)
@@ -42,7 +41,6 @@ public sealed class CheckHistory(string managerId)
     /// <summary>The symptoms of the nodes that are not down.</summary>
     public IReadOnlyList<Symptom> Assess(StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         foreach (var key in _reports.Keys)
         {
             var isDemoted = key.IsOfManager && view.Find<Manager>(key.NodeId) is null;

@@ -13,7 +13,6 @@ public static class Findings
     /// <summary>Fills in at most that many problems, and the findings that they amount to.</summary>
     public static void AddTo(Diagnosis diagnosis, IReadOnlyList<ObservedProblem> observed, int limit)
     {
-        ArgumentNullException.ThrowIfNull(diagnosis);
         var flagged = observed.Where(item => item.IsFinding).Select(item => item.Problem.Id).ToHashSet();
         var shown = observed.Where(item => item.IsListed || item.IsFinding).Select(item => item.Problem);
         diagnosis.Problems.AddRange(ProblemList.First(limit, [.. ProblemList.InOrder(shown)]));

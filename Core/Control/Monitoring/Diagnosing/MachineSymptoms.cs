@@ -55,11 +55,6 @@ internal static class MachineSymptoms
             var remedy = Remedy.Manual($"reduce the load on {subject.Name}, or fix the error in its swarmd log");
             yield return Advice(ProblemKinds.ChecksTimeout, subject, Cause, remedy);
         }
-        else if (node.Outcome == Outcome.OlderVersion)
-        {
-            var remedy = Remedy.Manual($"upgrade swarmd on {subject.Name}");
-            yield return Advice(ProblemKinds.VersionMismatch, subject, "not checked: older version", remedy);
-        }
 
         if (node.EngineProblem.Length > 0)
         {

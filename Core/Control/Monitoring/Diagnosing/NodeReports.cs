@@ -10,8 +10,6 @@ public static class NodeReports
     /// <summary>Returns one report for each READY node, with hostnames filled in. Removes the node reports from <paramref name="managers"/>.</summary>
     public static IReadOnlyList<NodeExamination> Of(StoreView view, IReadOnlyList<Examination> managers)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(managers);
         var received = new Dictionary<string, NodeExamination>();
         foreach (var report in managers.SelectMany(m => m.Nodes))
         {
@@ -32,7 +30,9 @@ public static class NodeReports
         {
             var report = received.GetValueOrDefault(node.Id) ?? new NodeExamination { NodeId = node.Id, Outcome = Outcome.NotAsked };
             report.Hostname = HostnameOf(view, node.Id);
-            report.Outcome = report.Outcome == Outcome.OlderVersion && node.Description?.IsEngine == true ? Outcome.Engine : report.Outcome;
+
+            // A manager of 0.6.0 reports a stock engine as an older version.
+            report.Outcome = report.Outcome == Outcome.OlderVersion ? Outcome.Engine : report.Outcome;
             foreach (var path in report.Managers.Concat(report.Links))
             {
                 path.Hostname = HostnameOf(view, path.NodeId);

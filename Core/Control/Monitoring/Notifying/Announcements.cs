@@ -31,7 +31,6 @@ public static class Announcements
     /// <summary>Stands for a problem's ID in a channel.</summary>
     public static ulong KeyOf(Problem problem)
     {
-        ArgumentNullException.ThrowIfNull(problem);
         return BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(problem.Id)));
     }
 
@@ -51,8 +50,6 @@ public static class Announcements
     public static NotificationChannel? Open(
         NotificationChannel channel, IReadOnlyDictionary<ulong, ObservedProblem> problems, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(channel);
-        ArgumentNullException.ThrowIfNull(problems);
         var announced = channel.Announced.ToDictionary(entry => entry.Key, entry => entry.Severity);
         var due = new List<Problem>();
         var isGathered = false;
@@ -98,8 +95,6 @@ public static class Announcements
     public static NotificationChannel? Resolve(
         NotificationChannel channel, IReadOnlyDictionary<ulong, TimeSpan> absences, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(channel);
-        ArgumentNullException.ThrowIfNull(absences);
         var ended = channel.Announced
             .Where(entry => absences.GetValueOrDefault(entry.Key) >= ProblemList.MinAbsence)
             .ToList();
@@ -120,8 +115,6 @@ public static class Announcements
     /// <summary>The channel with problems that were announced while the store could not be written.</summary>
     public static NotificationChannel With(NotificationChannel channel, IReadOnlyList<AnnouncedProblem> unrecorded)
     {
-        ArgumentNullException.ThrowIfNull(channel);
-        ArgumentNullException.ThrowIfNull(unrecorded);
         if (unrecorded.Count == 0)
         {
             return channel;

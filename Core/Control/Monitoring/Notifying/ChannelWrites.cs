@@ -15,7 +15,6 @@ public sealed class ChannelWrites(ISwarmStore store, IIdSource ids)
     /// <summary>A channel without its URL.</summary>
     public static ChannelInfo InfoOf(NotificationChannel channel)
     {
-        ArgumentNullException.ThrowIfNull(channel);
         return new ChannelInfo
         {
             Name = channel.Id,
@@ -31,14 +30,13 @@ public sealed class ChannelWrites(ISwarmStore store, IIdSource ids)
     /// <exception cref="UseCaseException">The request is invalid, or the name is taken.</exception>
     public async Task<ChannelInfo> AddAsync(AddChannelRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         Validate(request);
         var isEmail = request.Format == ChannelFormat.Email;
         var channel = new NotificationChannel
         {
             Id = request.Name,
             Format = request.Format,
-            Url = isEmail ? EmailChannels.UrlForEarlierManagers : request.Url,
+            Url = isEmail ? "" : request.Url,
             SmtpUrl = isEmail ? request.Url : "",
             Email = request.Email,
             Label = request.Label,
@@ -49,12 +47,6 @@ public sealed class ChannelWrites(ISwarmStore store, IIdSource ids)
 
         StoreTransaction Create(StoreView view)
         {
-            ManagerCapabilities.Require(view, NodeCapabilities.Notifications);
-            if (isEmail)
-            {
-                ManagerCapabilities.Require(view, NodeCapabilities.EmailNotifications);
-            }
-
             if (view.Find<NotificationChannel>(request.Name) is not null)
             {
                 throw new UseCaseException(UseCaseError.AlreadyExists, $"channel {request.Name} already exists");

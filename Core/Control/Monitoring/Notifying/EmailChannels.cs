@@ -4,15 +4,9 @@ using SwarmOrleans.Control.Calls;
 
 namespace SwarmOrleans.Control.Monitoring;
 
-/// <summary>The rules of a channel that sends email (NTF-2, NTF-3). No error quotes a setting. Pure.</summary>
+/// <summary>The rules of a channel that sends email (NTF-2). No error quotes a setting. Pure.</summary>
 internal static partial class EmailChannels
 {
-    /// <summary>
-    /// What an email channel stores as its URL. Version 0.5.0 takes an unknown format for a webhook, and can meet one
-    /// after a downgrade or a recovery. Nothing listens on port 0, so it keeps the messages and reports a failure.
-    /// </summary>
-    public const string UrlForEarlierManagers = "https://127.0.0.1:0/";
-
     private const int MaxAddressLength = 254;
     private const int MaxLoginLength = 1024;
 

@@ -32,8 +32,6 @@ public static class MessageFormats
     /// <summary>The request that delivers the message.</summary>
     public static ChannelCall CallOf(NotificationChannel channel, Notification message)
     {
-        ArgumentNullException.ThrowIfNull(channel);
-        ArgumentNullException.ThrowIfNull(message);
         var title = MessageTexts.Title(channel, message);
         if (channel.Format == ChannelFormat.Email)
         {
@@ -61,7 +59,6 @@ public static class MessageFormats
     /// <summary>The message without the texts that programs have written, for a receiver that refuses them.</summary>
     public static Notification WithoutDetails(Notification message)
     {
-        ArgumentNullException.ThrowIfNull(message);
         var brief = message.Clone();
         foreach (var problem in brief.Problems)
         {

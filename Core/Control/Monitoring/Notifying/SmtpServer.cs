@@ -21,7 +21,6 @@ public sealed record SmtpServer(string Host, int Port, SmtpSecurity Security)
     /// <summary>Null unless the URL has one of the three schemes, a host, and at most a port beside them.</summary>
     public static SmtpServer? Parse(string url)
     {
-        ArgumentNullException.ThrowIfNull(url);
         var isOneWord = !url.Any(c => char.IsWhiteSpace(c) || char.IsControl(c));
         if (!isOneWord || !Uri.TryCreate(url, UriKind.Absolute, out var uri))
         {

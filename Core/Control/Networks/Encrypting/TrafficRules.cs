@@ -59,11 +59,6 @@ public static class TrafficRules
             return null;
         }
 
-        if (!NodeCapabilities.EncryptTraffic.IsSupportedBy(next))
-        {
-            return $"{Refusal}, which this node's version cannot; upgrade its swarmd";
-        }
-
         // A member that has lost WireGuard keeps its tasks, and sends nothing.
         if (!next.CanEncrypt() && node.NetworkNumber == 0 && NodesOf(view).Exists(other => other.Id != node.Id))
         {
@@ -87,10 +82,6 @@ public static class TrafficRules
             if (TaskFacts.IsDown(node))
             {
                 yield return $"{node.DisplayName()} is down, and would return unencrypted: start or remove it";
-            }
-            else if (!NodeCapabilities.EncryptTraffic.IsSupportedBy(node))
-            {
-                yield return $"{node.DisplayName()} has an older version: upgrade its swarmd";
             }
             else if (!node.CanEncrypt() && nodes.Count > 1)
             {

@@ -24,13 +24,9 @@ public static class TrafficSwitch
                 : new TrafficEncryption { Enabled = enabled, Phase = state.Phase };
         }
 
-        if (enabled)
+        if (enabled && Join(TrafficRules.Obstacles(view)) is { Length: > 0 } obstacles)
         {
-            ManagerCapabilities.Require(view, NodeCapabilities.EncryptTraffic);
-            if (Join(TrafficRules.Obstacles(view)) is { Length: > 0 } obstacles)
-            {
-                throw UseCaseException.Precondition($"traffic stays unencrypted: {obstacles}");
-            }
+            throw UseCaseException.Precondition($"traffic stays unencrypted: {obstacles}");
         }
 
         var phase = (TrafficPhase)Math.Clamp((int)state.Phase, (int)TrafficPhase.Accepting, (int)TrafficPhase.Sending);

@@ -15,12 +15,9 @@ internal static class MaintenanceChecks
 
     private static readonly TimeSpan LeaseTime = TimeSpan.FromMinutes(30);
 
-    /// <exception cref="UseCaseException">It does not exist, or a manager runs an earlier release.</exception>
-    public static Node NodeIn(StoreView view, string nodeId)
-    {
-        ManagerCapabilities.Require(view, NodeCapabilities.Maintenance);
-        return view.Find<Node>(nodeId) ?? throw UseCaseException.NotFound("node", nodeId);
-    }
+    /// <exception cref="UseCaseException">It does not exist.</exception>
+    public static Node NodeIn(StoreView view, string nodeId) =>
+        view.Find<Node>(nodeId) ?? throw UseCaseException.NotFound("node", nodeId);
 
     /// <exception cref="UseCaseException">The plan has an obstacle or a wait.</exception>
     public static void RequireClear(MaintenancePlan plan)

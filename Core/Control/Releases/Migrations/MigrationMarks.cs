@@ -24,7 +24,7 @@ internal static class MigrationMarks
         project.IsMigration = stored?.Spec.Task.Project?.IsMigration == true;
         var keepsTasks = stored is not null
             && NormalSpec.Equal(stored.Spec.Task, new TaskSpec(spec.Task) { Placement = stored.Spec.Task.Placement });
-        if (keepsTasks || !ManagerCapabilities.AllSupport(view, NodeCapabilities.MountGuard))
+        if (keepsTasks)
         {
             return;
         }

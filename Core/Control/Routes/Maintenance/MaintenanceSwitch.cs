@@ -58,14 +58,6 @@ public sealed class MaintenanceSwitch(ISwarmStore store, TimeProvider time)
 
     private static IEnumerable<string> WarningsOf(StoreView view, string stack)
     {
-        var older = view.All<Node>()
-            .Where(node => ProxyItems.IsProxyNode(view.IngressConfig, node))
-            .Where(node => !NodeCapabilities.StackMaintenance.IsSupportedBy(node));
-        if (OlderProxies.Describe("all visitors are refused with 403", [.. older]) is { } effect)
-        {
-            yield return effect;
-        }
-
         var published = view.LabelledWith(stack).OfType<Service>().Where(s => s.Spec.Endpoint?.Ports.Count > 0);
         foreach (var name in published.Select(service => service.Spec.Annotations.Name).Order(StringComparer.Ordinal))
         {
@@ -99,7 +91,6 @@ public sealed class MaintenanceSwitch(ISwarmStore store, TimeProvider time)
 
         if (request.IsOn)
         {
-            ManagerCapabilities.Require(view, NodeCapabilities.StackMaintenance);
             MakeRoom(view, next);
             next.Maintenance.Add(new StackMaintenance
             {

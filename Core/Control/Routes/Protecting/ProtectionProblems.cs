@@ -9,7 +9,7 @@ namespace SwarmOrleans.Control.Routes;
 /// <summary>The routes whose protection cannot work, or is written for another proxy. Pure.</summary>
 internal static class ProtectionProblems
 {
-    public static IEnumerable<Symptom> Of(StoreView view, Service service, Lazy<List<Node>> older)
+    public static IEnumerable<Symptom> Of(StoreView view, Service service)
     {
         if (ForeignRules.Of(service.Spec).FirstOrDefault() is { } rule)
         {
@@ -22,8 +22,8 @@ internal static class ProtectionProblems
                 Remedy.Manual("if the route is meant to be open, remove the label"));
         }
 
-        var routes = NodeCapabilities.RouteAuthentication.IsUsedBy(service.Spec) ? ProxyItems.RoutesOf(service) : [];
-        foreach (var route in routes)
+        var isProtected = service.Spec.Routes.Any(route => route.IsAuthenticated);
+        foreach (var route in isProtected ? ProxyItems.RoutesOf(service) : [])
         {
             var subject = ProblemObjects.Of(service, route);
             if (AuthenticationRules.ProblemOf(view, service, route) is { } fault)
@@ -34,11 +34,6 @@ internal static class ProtectionProblems
                 {
                     Id = $"{ProblemKinds.RouteAuthentication}/{route.Name}",
                 };
-            }
-
-            if (OlderProxies.ProblemOf(route, service.Spec, older) is { } effect)
-            {
-                yield return ProxyProblems.OfOutdated(subject, $"it is {effect}");
             }
         }
     }

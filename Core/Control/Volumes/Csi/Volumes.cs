@@ -68,7 +68,6 @@ public sealed class Volumes(ISwarmStore store, IIdSource ids)
 
     private static StoreTransaction Creation(StoreView view, Volume volume)
     {
-        ManagerCapabilities.Require(view, NodeCapabilities.ClusterVolumes);
         if (view.FindByName<Volume>(volume.Spec.Annotations.Name) is not null)
         {
             throw Labels.NameInUse(volume);

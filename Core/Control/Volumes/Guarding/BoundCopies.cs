@@ -11,18 +11,15 @@ internal static class BoundCopies
     /// <summary>Tells an agent which paths to report.</summary>
     public static void Watch(LocalVolumeResponse response, StoreView view, string nodeId)
     {
-        if (CopySources.AreEnabled(view))
-        {
-            var paths = PathsOn(view, nodeId).Order(StringComparer.Ordinal);
-            response.WatchedPaths.AddRange(paths.Take(LocalVolumeCatalog.MaxPerNode));
-            response.AwaitsSource = view.LocalVolumes.CopiesOn(nodeId).Any(c => c.IsUnmounted() || c.IsLeftBehind());
-        }
+        var paths = PathsOn(view, nodeId).Order(StringComparer.Ordinal);
+        response.WatchedPaths.AddRange(paths.Take(LocalVolumeCatalog.MaxPerNode));
+        response.AwaitsSource = view.LocalVolumes.CopiesOn(nodeId).Any(c => c.IsUnmounted() || c.IsLeftBehind());
     }
 
     /// <summary>Makes a node's rows match its report.</summary>
     public static void Write(StoreTransaction transaction, StoreView view, string nodeId, VolumeInventory inventory)
     {
-        if (inventory.Sources.Count == 0 || !CopySources.AreEnabled(view))
+        if (inventory.Sources.Count == 0)
         {
             return;
         }

@@ -10,26 +10,11 @@ public static class CopyIdentities
 {
     private const int MaxAncestors = 32;
 
-    /// <summary>Whether every manager keeps identities.</summary>
-    public static bool AreEnabled(StoreView view) =>
-        ClaimWrites.AreEnabled(view) && ManagerCapabilities.AllSupport(view, NodeCapabilities.VolumeGuard);
-
-    /// <summary>Whether the store has something of the volume guard that an older manager would ignore.</summary>
-    public static bool AreInUse(StoreView view)
-    {
-        ArgumentNullException.ThrowIfNull(view);
-        return view.Cluster?.Spec?.VolumeWait is not null
-            || view.All<VolumeCopy>().Any(copy => copy.Expected is not null)
-            || view.All<SwarmTask>().Any(task => task.Lost && task.DesiredState <= TaskState.Complete);
-    }
-
     /// <summary>The identity of the copy that a move or restore installs; null if its target keeps none.</summary>
     public static CopyIdentity? InstalledBy(StoreView view, VolumeOperation operation, string volume)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(operation);
         var target = view.Find<Node>(operation.TargetNodeId);
-        if (operation.StartVersion == 0 || !NodeCapabilities.VolumeGuard.IsSupportedBy(target))
+        if (operation.StartVersion == 0 || !target.RunsSwarmd())
         {
             return null;
         }
@@ -57,8 +42,6 @@ public static class CopyIdentities
     /// <summary>The mark that a move leaves on its source; null if the source has no identity.</summary>
     public static CopyIdentity? SupersededBy(StoreView view, VolumeOperation move, string volume)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(move);
         if (move.StartVersion == 0 || view.LocalVolumes.Copy(move.SourceNodeId, volume)?.Identity is not { } source)
         {
             return null;

@@ -15,7 +15,6 @@ public sealed class CopyJudge(StoreView view)
     /// <summary>The fault of the copy that a claim is on, by its node's last report; null if it has none.</summary>
     public CopyFault? FaultOf(VolumeClaim claim)
     {
-        ArgumentNullException.ThrowIfNull(claim);
         return view.LocalVolumes.Copy(claim.NodeId, claim.Volume) is { } copy ? FaultOf(claim, copy) : null;
     }
 

@@ -16,13 +16,6 @@ internal static class CopySources
 {
     private const int MaxBytes = 9 << 10;
 
-    /// <summary>An earlier manager would delete the rows of bind paths.</summary>
-    public static bool AreEnabled(StoreView view) =>
-        CopyIdentities.AreEnabled(view) && ManagerCapabilities.AllSupport(view, NodeCapabilities.MountGuard);
-
-    /// <summary>Whether an earlier manager would forget that some data is on a disk of its own.</summary>
-    public static bool AreInUse(StoreView view) => view.All<VolumeCopy>().Any(HasOwnDisk);
-
     /// <exception cref="UseCaseException">No agent can have found them.</exception>
     public static void RequireValid(IEnumerable<ObservedSource> sources)
     {
@@ -55,7 +48,7 @@ internal static class CopySources
     /// <summary>Changes a row after its node has looked. Only an unmounted disk keeps what is expected.</summary>
     public static void Observe(StoreView view, VolumeCopy copy, ObservedSource? source)
     {
-        if (source is null || !AreEnabled(view))
+        if (source is null)
         {
             return;
         }

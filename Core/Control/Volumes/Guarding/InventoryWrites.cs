@@ -27,13 +27,12 @@ internal static class InventoryWrites
         var remote = inventory.Remote.ToHashSet();
         var present = inventory.Local.Concat(remote).Where(LocalMounts.IsVolumeName).ToHashSet();
         var claimed = view.LiveClaimsOn(nodeId).Select(claim => claim.Volume).ToHashSet();
-        var hasIdentities = inventory.HasIdentities && CopyIdentities.AreEnabled(view);
         foreach (var name in present)
         {
             var observed = new ObservedCopy
             {
                 Volume = name,
-                Presence = hasIdentities && !remote.Contains(name) ? Presence.Present : Presence.Inaccessible,
+                Presence = inventory.HasIdentities && !remote.Contains(name) ? Presence.Present : Presence.Inaccessible,
                 Identity = inventory.Identities.GetValueOrDefault(name),
             };
             var stored = view.LocalVolumes.Copy(nodeId, name);

@@ -17,8 +17,6 @@ public static class RestoredCopies
     /// </summary>
     public static void BeginCensus(Cluster cluster, StoreView view)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
-        ArgumentNullException.ThrowIfNull(view);
         if (view.All<VolumeCopy>().Any(copy => copy.Expected is not null))
         {
             cluster.VolumeCensus = view.Version;
@@ -30,12 +28,11 @@ public static class RestoredCopies
     /// <param name="waited">How long this leader has waited.</param>
     public static bool IsCensusOver(StoreView view, TimeSpan waited)
     {
-        ArgumentNullException.ThrowIfNull(view);
         foreach (var session in view.All<NodeSession>().Where(s => s.VolumeCensus != view.Cluster?.VolumeCensus))
         {
             var node = view.Find<Node>(session.Id);
             var canReport = !TaskFacts.IsDown(node)
-                && NodeCapabilities.VolumeGuard.IsSupportedBy(node)
+                && node.RunsSwarmd()
                 && !node!.Description.RunsProcesses();
             if (canReport && (waited < ReportTimeout || !view.IsConnected(session.Id)))
             {
@@ -51,7 +48,6 @@ public static class RestoredCopies
     /// </summary>
     public static List<LocalVolumeRequest> SwitchesOf(StoreView view, string volume)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var judge = new CopyJudge(view);
         var switches = new List<LocalVolumeRequest>();
         foreach (var claim in view.LocalVolumes.ClaimsOf(volume))

@@ -46,7 +46,7 @@ internal sealed class TaskAdmission
         {
             admission.Wait(twin);
         }
-        else if (request.Database is null && CopyIdentities.AreEnabled(view))
+        else if (request.Database is null)
         {
             admission.Check(request);
         }
@@ -77,7 +77,7 @@ internal sealed class TaskAdmission
 
         foreach (var path in _demand.Volumes.Select(volume => volume.Name).Where(LocalMounts.IsBind))
         {
-            if (request.Sources.TryGetValue(path, out var source) && CopySources.AreEnabled(_view))
+            if (request.Sources.TryGetValue(path, out var source))
             {
                 CheckBind(path, source);
             }

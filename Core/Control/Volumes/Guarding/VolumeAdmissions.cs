@@ -17,7 +17,6 @@ public sealed class VolumeAdmissions(ISwarmStore store)
     public async Task<AdmitTaskResponse> AdmitAsync(
         string nodeId, AdmitTaskRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         RequireCount("copies", request.Copies.Count);
         RequireCount("sources", request.Sources.Count);
         CopySources.RequireValid(request.Sources.Values);
@@ -48,7 +47,6 @@ public sealed class VolumeAdmissions(ISwarmStore store)
     public async Task<IdentifyContainersResponse> IdentifyAsync(
         string nodeId, IdentifyContainersRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         RequireCount("containers", request.Containers.Count);
         var view = await store.ViewAsync(cancellationToken);
         var response = new IdentifyContainersResponse();

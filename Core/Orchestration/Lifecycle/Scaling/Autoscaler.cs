@@ -20,8 +20,6 @@ public static class Autoscaler
     /// <param name="now">A monotonic time.</param>
     public static AutoscaleDecision Decide(Service service, IReadOnlyList<Resources> samples, AutoscaleWindow? window, TimeSpan now)
     {
-        ArgumentNullException.ThrowIfNull(service);
-        ArgumentNullException.ThrowIfNull(samples);
         var (policy, replicas) = (service.Spec.Autoscale, service.Spec.Replicated.Replicas);
         var (needed, cause) = Recommend(policy, replicas, samples);
 

@@ -20,7 +20,6 @@ public static class Rebalancer
     /// <summary>Why the service's tasks never move; empty when they may.</summary>
     public static string BlockingReason(Service service, Cluster? cluster)
     {
-        ArgumentNullException.ThrowIfNull(service);
         var spec = service.Spec.Task;
         var reserved = spec.Resources?.Reservations;
         var strategy = spec.Placement?.Strategy is null or Placement.Types.Strategy.Default ? cluster?.Spec?.PlacementStrategy : spec.Placement.Strategy;
@@ -42,7 +41,6 @@ public static class Rebalancer
     /// <param name="max">Maximum number of moves to plan.</param>
     public static BalancePlan Plan(BalanceInput input, int max = int.MaxValue)
     {
-        ArgumentNullException.ThrowIfNull(input);
         if (BlockingReason(input.Service, input.Cluster) is { Length: > 0 } hindrance)
         {
             return new BalancePlan([], hindrance);

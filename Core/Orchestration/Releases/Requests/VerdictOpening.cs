@@ -24,9 +24,6 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
 
     public bool IsRollback { get; init; }
 
-    /// <summary>All managers judge unchanged services, and know standby tasks.</summary>
-    public bool IsSupported { get; init; }
-
     /// <summary>The verdict to store; null for none.</summary>
     public RequestVerdict? Decide()
     {
@@ -41,7 +38,7 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
         // The release does not answer for an update that another command has begun.
         var isUpdating = next.UpdateStatus?.State is UpdateState.Updating or UpdateState.RollbackStarted
             && tasks.Any(task => task.IsWanted() && new DirtyCheck(next).IsDirty(task, node: null));
-        if (isUnchanged && (!IsSupported || isUpdating || next.Canary is not null))
+        if (isUnchanged && (isUpdating || next.Canary is not null))
         {
             return null;
         }
@@ -52,7 +49,7 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
             Since = now,
             IsUnchanged = isUnchanged,
             InheritsRoute = InheritsRoute,
-            Diverts = IsSupported && !isUnchanged && RequestVerdicts.AllowsStandby(next),
+            Diverts = !isUnchanged && RequestVerdicts.AllowsStandby(next),
         };
         AddBaseline(verdict);
         return verdict;

@@ -13,7 +13,6 @@ public static class Rollouts
     /// <summary>No further slot is begun until <see cref="Resume"/>; null unless an update or rollback is in progress.</summary>
     public static Service? Pause(Service service)
     {
-        ArgumentNullException.ThrowIfNull(service);
         return service.UpdateStatus?.State switch
         {
             State.Updating => With(service, State.Paused, $"update {PausedByOperator}"),
@@ -25,7 +24,6 @@ public static class Rollouts
     /// <summary>Resumes an update that an operator or failures paused, and resets its failures; null unless it is paused.</summary>
     public static Service? Resume(Service service)
     {
-        ArgumentNullException.ThrowIfNull(service);
         return service.UpdateStatus?.State switch
         {
             State.Paused => With(service, State.Updating, UpdateStates.InProgress),
@@ -41,7 +39,6 @@ public static class Rollouts
     /// <param name="now">The time of the request.</param>
     public static Service? RollBackTo(Service service, ServiceProgress? progress, ulong number, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(service);
         if (progress?.Revisions.FirstOrDefault(r => r.Number == number) is not { } revision
             || revision.SpecVersion.Index == (service.SpecVersion?.Index ?? 0))
         {

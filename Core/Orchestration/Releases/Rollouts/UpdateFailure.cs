@@ -157,9 +157,6 @@ internal static class UpdateFailure
             Message = $"update rolled back {cause}",
         };
         work.Progress.Update = null;
-        if (work.KeepsEarlierRoutes())
-        {
-            EarlierRouteStep.Record(failed, service, work.Tasks, work.FindNode);
-        }
+        EarlierRouteStep.Record(failed, service, work.Tasks, work.FindNode);
     }
 }

@@ -67,11 +67,10 @@ public sealed class AvoidanceTests
     }
 
     [Fact]
-    public void OnlyCapableNodesWithBackends_AreProbed()
+    public void OnlyNodesWithBackends_AreProbed()
     {
         Start(hasVip: true);
-        Assert.Equal(["240.0.0.3"], Apply(Node("n2", 2)).Router!.Links.Keys);
-        Assert.Empty(Apply(TaskOn(3, isOpen: false)).Router!.Links.Keys);
+        Assert.Equal(["240.0.0.2"], Apply(TaskOn(3, isOpen: false)).Router!.Links.Keys);
     }
 
     [Fact]
@@ -111,19 +110,6 @@ public sealed class AvoidanceTests
         Assert.DoesNotContain("t2", NamesOf(plan).Keys);
         Assert.Equal(["240.0.0.2"], plan.Router!.Links.Keys);
         Assert.Equal(isMarked, plan.Lost.Contains("t2"));
-    }
-
-    [Fact]
-    public void LostTask_IsNoBackend_WhileAnOlderNodeIsConnected()
-    {
-        Start(hasVip: true);
-        var older = Peer(3);
-        older.Node.FencesLostTasks = false;
-        Apply(Down(2), LostOn(2), TaskOn(3, isOpen: false));
-
-        Assert.Empty(MembersOf(Apply(older.Clone())));
-        older.Node.IsDown = true;
-        Assert.Equal(["10.0.0.2", "10.1.0.2"], MembersOf(Apply(older)));
     }
 
     [Fact]

@@ -146,6 +146,7 @@ public sealed class GrammarTests
     {
         Refused(() => TextFiles.Decode("--env-file", "f", [.. "A=1\nB="u8, 0xe4]), "--env-file: \"f\" is not UTF-8 in line 2; save it as UTF-8");
         Refused(() => TextFiles.Decode("--env-file", "f", Encoding.Unicode.GetBytes("A=1")), "contains a NUL byte");
+        Refused(() => TextFiles.Decode("--env-file", "f", [0xff, 0xfe, 0x00, 0xd8, 0x41, 0x00]), "\"f\" is not valid");
         Refused(() => new Variables(_ => null).ParseFile("--env-file", "f", "A=1\nB C=2").ToList(), "--env-file: \"B C=2\" in line 2 of f is not of the form");
     }
 

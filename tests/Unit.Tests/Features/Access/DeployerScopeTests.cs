@@ -280,16 +280,6 @@ public sealed class DeployerScopeTests : IAsyncLifetime
         Assert.Contains("node.executor==docker", task.Spec.Placement.Constraints);
     }
 
-    [Fact]
-    public async Task OlderManager_AndDeployers_ExcludeEachOther()
-    {
-        Assert.Matches("login ci", PromotionRules.AdmissionError(_world.View, [NodeCapabilities.LocalVolumes.Name, NodeCapabilities.Routes.Name]));
-
-        await _world.CommitAsync(new StoreTransaction().Update(new SwarmOrleans.Contracts.Node(_world.View.Find<SwarmOrleans.Contracts.Node>("n1")) { Role = NodeRole.Manager }));
-        var create = new Logins.LoginsClient(_world.Admin).CreateLoginAsync(new() { Name = "cd", Stacks = { "shop" }, ValidSeconds = 60 }, cancellationToken: Stop);
-        Assert.Matches("upgrade swarmd on n1", (await Assert.ThrowsAsync<RpcException>(() => create.ResponseAsync)).Status.Detail);
-    }
-
     private static ServiceSpec OneOffSpec(string name, string container)
     {
         var task = new TaskSpec { Container = ContainerSpec.Parser.ParseJson(container.Replace('\'', '"')) };

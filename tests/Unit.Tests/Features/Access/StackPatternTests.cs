@@ -136,25 +136,6 @@ public sealed class StackPatternTests : IAsyncLifetime
         await RunAsync(_previews, $"{Create} pr-gone_web --mount type=volume,src=pr-gone_data,dst=/d");
     }
 
-    [Fact]
-    public async Task OlderManager_AndPatterns_ExcludeEachOther()
-    {
-        var older = NodeCapabilities.All.Except([NodeCapabilities.StackPatterns]).Select(c => c.Name).ToList();
-        Assert.Matches("stack patterns", PromotionRules.AdmissionError(_world.View, older));
-
-        var node = _world.View.Find<SwarmOrleans.Contracts.Node>("n1")!.Clone();
-        node.Role = NodeRole.Manager;
-        node.Description.Capabilities.AddRange(older);
-        await _world.CommitAsync(new StoreTransaction().Update(node));
-
-        await RunAsync(_world.Admin, "grant add pr-1 --port 80");
-        var login = $"login create cd --stack pr-* --directory {_world.StateDirectory}/cd";
-        foreach (var line in (string[])["grant add pr-* --port 80", "access create cd --stack pr-*", login])
-        {
-            Assert.Matches("upgrade swarmd on n1", await RunAsync(_world.Admin, line, succeeds: false));
-        }
-    }
-
     private async Task DeniedAsync(string reason, string line) =>
         Assert.Matches(reason, await RunAsync(_previews, line, succeeds: false));
 }

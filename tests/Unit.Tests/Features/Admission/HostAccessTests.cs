@@ -33,10 +33,10 @@ public sealed class HostAccessTests : ReconciledTest
     [InlineData("--shm-size 1g")]
     [InlineData("--pull-policy never")]
     [InlineData("-p host_ip=::1,target=80,mode=host")]
-    public async Task EarlierAgent_GetsNoTask(string flags)
+    public async Task StockEngine_GetsNoTask(string flags)
     {
         var node = ReadyNode("old");
-        node.Description.Capabilities.Clear();
+        node.Description.IsEngine = true;
         await World.CreateAsync(node);
         Assert.Contains("unsupported service setting on 1 node", await ServiceAsync($"create --dry-run {flags} x"), StringComparison.Ordinal);
     }

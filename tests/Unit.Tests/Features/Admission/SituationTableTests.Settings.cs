@@ -47,14 +47,13 @@ public sealed partial class SituationTableTests
             NoField,
             new(FrontEnd.Compose, Refused, OwnRoute),
             new(FrontEnd.Stack, Refused, OwnRoute)),
-        ["older manager"] = new(t => t.OlderManagerAsync(), Refused, Silent),
-        ["worker without readiness checks"] = new(
-            t => t.OlderWorkerAsync(NodeCapabilities.Readiness, "checks are skipped"), Warned, Silent),
-        ["worker without restarts in place"] = new(
-            t => t.OlderWorkerAsync(NodeCapabilities.Lifecycle, "instead of restarting it"),
-            Warned,
-            Silent,
-            new Difference(FrontEnd.Stack, Silent, "a stack's containers are always replaced")),
+        ["manager of the earlier level"] = new(t => t.EarlierManagerAsync(), Refused, Silent)
+        {
+            // The setting of the test's own level reaches only the front ends that call the manager directly.
+            Fronts = [FrontEnd.Service, FrontEnd.Compose, FrontEnd.Stack],
+        },
+        ["data on a stock engine"] = new(t => t.DataOnAnEngineAsync(), Refused, Silent, NoField),
+        ["readiness check on a stock engine"] = new(t => t.ReadinessOnAnEngineAsync(), Warned, Silent),
         ["port in use"] = new(t => t.PortAsync(), Refused, Silent, NoField),
         ["port of sshd"] = new(t => t.ListenerAsync(HostListener.Types.Kind.Ssh, "sshd"), Refused, Silent, NoField),
         ["port of a host process"] = new(
@@ -93,8 +92,7 @@ public sealed partial class SituationTableTests
         return Outcome(Silent, await ChangeAsync(edit), words);
     }
 
-    private void DowngradeIfHarmful(string node, string capability) =>
-        Change<Node>(node, older => older.Description.Capabilities.Remove(_isHarmful ? capability : ""));
+    private void MakeAnEngineIfHarmful(string id) => Change<Node>(id, node => node.Description.IsEngine = _isHarmful);
 
     private async Task<string> MisspelledLabelAsync()
     {
@@ -162,20 +160,29 @@ public sealed partial class SituationTableTests
         return await AskAsync(new() { Setting = route }, "all requests");
     }
 
-    private async Task<string> OlderManagerAsync()
+    private async Task<string> EarlierManagerAsync()
     {
-        await DeployAsync(new Edit { Replicas = 2, Setting = "min-ready=1" });
-        await DeployAsync(new Edit { Image = "good:2", Setting = "min-ready=0" });
-        DowngradeIfHarmful("a", "min-ready");
-        return await AskAsync(new() { RollsBack = true }, "upgrade swarmd");
+        SpecLevels.TestSetting.Value = new(
+            ProtocolLevels.Current, "the new setting", spec => spec.Task.Container.Image == "good:2");
+        await DeployAsync(new Edit());
+        var level = _isHarmful ? ProtocolLevels.Oldest : ProtocolLevels.Current;
+        Change<Node>("a", node => node.Description.ProtocolLevel = level);
+        return await AskAsync(new() { Image = "good:2" }, "finish the upgrade");
     }
 
-    private async Task<string> OlderWorkerAsync(NodeCapability capability, string words)
+    private async Task<string> DataOnAnEngineAsync()
+    {
+        await DeployAsync(new Edit { Keys = Volume });
+        MakeAnEngineIfHarmful("a");
+        return await AskAsync(new() { Setting = "address-env=ADDRESS" }, "is a stock Docker engine");
+    }
+
+    private async Task<string> ReadinessOnAnEngineAsync()
     {
         await DeployAsync(new Edit { Setting = "ready=80/health" });
         AddNode("b");
-        DowngradeIfHarmful("b", capability.Name);
-        return await AskAsync(new() { Image = "good:2" }, words);
+        MakeAnEngineIfHarmful("b");
+        return await AskAsync(new() { Image = "good:2" }, "checks are skipped");
     }
 
     private async Task<string> PortAsync()

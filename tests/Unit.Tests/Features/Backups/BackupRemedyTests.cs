@@ -200,8 +200,6 @@ public sealed class BackupRemedyTests : RemedyTest
         Create(new Recovery { Id = Recovery.RowId, IsDone = true, Series = { series } });
         await UntilAsync("the series has a backup", () => Stored.LastGood.Snapshot.Series == series);
         Assert.Equal(series, Assert.Single(State.Marks));
-        var older = NodeCapabilities.All.Except([NodeCapabilities.BackupChecks]).Select(c => c.Name).ToList();
-        Assert.Contains("upgrade its swarmd", PromotionRules.AdmissionError(View, older));
 
         Data.Add(new BackupSnapshot(old) { Time = Now.ToTimestamp() }, "stale");
         State.Add(new BackupSnapshot { Owner = View.Cluster!.Id, Time = Now.ToTimestamp() }, "stale");

@@ -147,7 +147,4 @@ internal sealed class BackupWorld : SynchronizationContext, IRepositories, IBack
     public Task<BackupReply> RunStagedAsync(
         string nodeId, BackupCommand command, WhileStopped whileStopped, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
-
-    public Task<IStagedVolume> StageAsync(string nodeId, BackupCommand command, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
 }

@@ -14,8 +14,6 @@ namespace SwarmOrleans.Tests.Unit.Remedies;
 
 public sealed class ContinuousBackupTests : BackupWorldTest
 {
-    private static readonly string Capability = NodeCapabilities.ContinuousBackups.Name;
-
     [Fact]
     public async Task Stream_IsOffUnlessAskedFor_AndOutlivesOtherSettings()
     {
@@ -34,54 +32,16 @@ public sealed class ContinuousBackupTests : BackupWorldTest
         Assert.Matches(@"db +since \S+ +\S+ to \d", await CtlAsync("backup ls"));
     }
 
-    [Fact]
-    public async Task OlderManager_RefusesTheFlagsAndTheLabel()
-    {
-        Change<Node>("a", node => node.Role = NodeRole.Manager);
-        Change<Node>("a", node => node.Description.Capabilities.Remove(Capability));
-        BackupSettings[] newer = [new() { Continuous = true }, new() { KeepHourly = 0 }];
-        foreach (var settings in newer)
-        {
-            settings.MergeFrom(new BackupSettings { Schedule = "@daily", KeepLast = 1 });
-            settings.PauseLimit = new() { Seconds = 9 };
-            var request = new EnableBackupsRequest { Access = new() { Url = "/t" }, Password = "p" };
-            request.Settings = settings;
-            var writes = new BackupWrites(Store);
-            var error = await Assert.ThrowsAsync<UseCaseException>(() => writes.CheckAsync(request, Stop));
-            Assert.Contains("continuous and frequent backups", error.Message);
-        }
-
-        await RefusedAsync(CreateAsync("db", "-continuous=true"));
-        await RefusedAsync(EnableAsync("/target --continuous"));
-        await EnableAsync();
-        await RefusedAsync(CtlAsync("backup restore shop --newest"));
-
-        static async Task RefusedAsync(Task call) => Assert.Contains(
-            "continuous and frequent backups", (await Assert.ThrowsAsync<Xunit.Sdk.TrueException>(() => call)).Message);
-    }
-
     [Theory]
-    [InlineData("backup restore shop --only db")]
-    [InlineData("backup undo shop --only db")]
-    public async Task OlderManager_IsNotSentOnly_WhichItWouldIgnore(string line)
-    {
-        Change<Node>("a", node => node.Role = NodeRole.Manager);
-        Change<Node>("a", node => node.Description.Capabilities.Remove(NodeCapabilities.PartialRestores.Name));
-
-        var refusal = await Assert.ThrowsAsync<Xunit.Sdk.TrueException>(() => CtlAsync(line));
-
-        Assert.Contains("restores of a part of a project", refusal.Message);
-    }
-
-    [Theory]
-    [InlineData("a", "continuous-backups", "because node a needs a current swarmd")]
-    [InlineData("a", "exec-enabled", "because node a has --disable-exec")]
-    [InlineData("b", "continuous-backups", "b needs a current swarmd")]
-    [InlineData("b", "exec-enabled", "b has --disable-exec")]
-    public async Task NodeWithoutACapability_NeitherSendsNorReceives(string nodeId, string lacking, string cause)
+    [InlineData("a", true, "because node a needs swarmd")]
+    [InlineData("a", false, "because node a has --disable-exec")]
+    [InlineData("b", true, "b needs swarmd")]
+    [InlineData("b", false, "b has --disable-exec")]
+    public async Task StockEngine_OrNodeWithoutExec_NeitherSendsNorReceives(string nodeId, bool isEngine, string cause)
     {
         await StartAsync("");
-        Change<Node>(nodeId, node => node.Description.Capabilities.Remove(lacking));
+        Change<Node>(nodeId, node => ProtocolLevels.Advertise(node.Description, allowsExec: false));
+        Change<Node>(nodeId, node => node.Description.IsEngine = isEngine);
         Change<BackupTarget>(BackupTarget.RowId, target => target.Settings.Continuous = true);
         await PassAsync(30);
 
@@ -90,15 +50,13 @@ public sealed class ContinuousBackupTests : BackupWorldTest
     }
 
     [Fact]
-    public async Task OlderNode_IsNotPromoted_AndReplaysNothing()
+    public async Task StockEngine_AndAnotherArchitecture_ReplayNothing()
     {
         await StartAsync(" --continuous");
-        Change<Node>("b", node => node.Description.Capabilities.Remove(Capability));
-        var older = NodeCapabilities.All.Select(capability => capability.Name).Except([Capability]).ToList();
+        Change<Node>("b", node => node.Description.IsEngine = true);
         var first = View.Find<BackupRecord>("wal/volumes/db/db.1")!.LastGood.Snapshot;
 
-        Assert.Contains("upgrade its swarmd", PromotionRules.AdmissionError(View, older));
-        Assert.Contains("upgrade its swarmd", ReplayRules.ObstacleOn(View, "b", first));
+        Assert.Contains("does not run swarmd", ReplayRules.ObstacleOn(View, "b", first));
         Assert.Null(ReplayRules.ObstacleOn(View, "a", first));
         Change<Node>("a", node => node.Description.Platform = new Platform { Os = "linux", Architecture = "s390x" });
         Assert.Contains("architecture", ReplayRules.ObstacleOn(View, "a", first));

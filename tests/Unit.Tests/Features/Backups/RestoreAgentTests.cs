@@ -14,20 +14,11 @@ namespace SwarmOrleans.Tests.Unit.Agent.LocalVolumes;
 /// <summary>
 /// Both sides of the restore protocol on real directories. The file "old" is to be replaced by "new".
 /// </summary>
-public sealed class RestoreAgentTests : INodeStreams, IAsyncLifetime
+public sealed class RestoreAgentTests : IAsyncLifetime
 {
     private readonly DirectoryEngine _engine = new();
-    private readonly List<Task> _handlers = [];
-    private readonly RestoreAgent _agent;
     private readonly RestoreCommand _command =
         new() { Volume = "data", AsideName = "data-aside", OperationId = "first", Force = true };
-
-    public RestoreAgentTests()
-    {
-        var time = TimeProvider.System;
-        var volumes = new VolumeAccess(_engine, new StagingArea(_engine, "n"), new DiskBudget(time), time);
-        _agent = new RestoreAgent(volumes, null!, null!, null!);
-    }
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -40,19 +31,7 @@ public sealed class RestoreAgentTests : INodeStreams, IAsyncLifetime
         await File.WriteAllTextAsync(_engine.PathOf("data", "old"), "old", Stop);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await Task.WhenAny(Task.WhenAll(_handlers));
-        await _engine.DisposeAsync();
-    }
-
-    Task<NodeStream> INodeStreams.OpenAsync(string nodeId, string protocol, CancellationToken cancellationToken)
-    {
-        var (near, far) = DirectoryEngine.Pair();
-        var none = new Dictionary<string, Func<NodeStream, CancellationToken, Task>>();
-        _handlers.Add(new StreamAcceptor(none, NullLogger.Instance).ServeAsync(far, nodeId, _agent.ServeAsync));
-        return Task.FromResult(near);
-    }
+    public ValueTask DisposeAsync() => _engine.DisposeAsync();
 
     [Fact]
     public void Dump_IsRefused_OnlyInPlaceOfADataDirectory()
@@ -203,8 +182,8 @@ public sealed class RestoreAgentTests : INodeStreams, IAsyncLifetime
     private static string In(string directory) =>
         string.Join(' ', Directory.GetFiles(directory).Select(Path.GetFileName));
 
-    private Task<RestoreReply> RunAsync(Verb verb, ulong sequence) =>
-        new RestoreAgents(this).RunAsync("n", new RestoreCommand(_command) { Verb = verb, Sequence = sequence }, Stop);
+    private Task<RestoreReply> RunAsync(Verb verb, ulong sequence) => new RestoreAgents(_engine)
+        .RunAsync("n", new RestoreCommand(_command) { Verb = verb, Sequence = sequence }, Stop);
 
     private async Task ImportAsync(bool isBind)
     {
@@ -224,6 +203,6 @@ public sealed class RestoreAgentTests : INodeStreams, IAsyncLifetime
         var (client, manager) = DirectoryEngine.Pair();
         await client.SendAsync(await client.SendArchiveAsync(archive, Stop), Stop);
         var import = new RestoreCommand(_command) { Verb = Verb.Import };
-        await new RestoreAgents(this).ImportAsync("n", import, manager, () => Task.CompletedTask, Stop);
+        await new RestoreAgents(_engine).ImportAsync("n", import, manager, () => Task.CompletedTask, Stop);
     }
 }

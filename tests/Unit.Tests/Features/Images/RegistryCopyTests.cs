@@ -142,19 +142,16 @@ public sealed class RegistryCopyTests : RegistryTest
     }
 
     [Fact]
-    public async Task OlderWorker_IsNamed_AndAnOlderManagerRefused()
+    public async Task StockEngine_IsNamed()
     {
         await StartAsync();
+        var engine = View.All<Node>().First().Clone();
+        engine.Description.IsEngine = true;
+        await World.CommitAsync(new StoreTransaction().Update(engine));
+
         await DoAsync(Storing);
-        Says("tasks on n1 still need the registry", LastError);
 
-        await AddNodeAsync("older", "x86_64", NodeRole.Manager);
-        var older = View.Find<Node>("older")!.Clone();
-        older.Description.Capabilities.Remove(NodeCapabilities.RegistryCopies.Name);
-        await World.CommitAsync(new StoreTransaction().Update(older));
-
-        await FailsAsync("cannot use --store-images", Storing);
-        Says("--store-images", PromotionRules.AdmissionError(View, older.Description.Capabilities)!);
+        Says($"tasks on {engine.Description.Hostname} still need the registry", LastError);
     }
 
     private async Task ExpireAsync()

@@ -41,7 +41,7 @@ public abstract class RegistryTest : ComposeTest
         {
             Hostname = id,
             Platform = new Platform { Os = "linux", Architecture = architecture },
-            Capabilities = { NodeCapabilities.All.Select(capability => capability.Name) },
+            Capabilities = { FrozenCapabilities.Of(allowsExec: true) },
         };
         var status = new NodeStatus { State = NodeStatus.Types.State.Ready };
         var spec = new NodeSpec { Annotations = new() };

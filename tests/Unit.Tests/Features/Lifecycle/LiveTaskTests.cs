@@ -50,9 +50,7 @@ public sealed class LiveTaskTests : CommandLineTest
 
     [Theory]
     [InlineData("is DOWN")]
-    [InlineData("stock Docker engine or runs an older swarmd")]
-    [InlineData("a manager runs an older swarmd")]
-    [InlineData("the manager runs an older swarmd")]
+    [InlineData("stock Docker engine")]
     [InlineData("starting or unreachable")]
     public async Task Top_WithOnlyTheStoresView_FailsWithTheCause(string cause)
     {
@@ -63,13 +61,7 @@ public sealed class LiveTaskTests : CommandLineTest
                 await ChangeNodeAsync(node => node.Status.State = NodeStatus.Types.State.Down);
                 break;
             case "stock":
-                await ChangeNodeAsync(node => node.Description.Capabilities.Clear());
-                break;
-            case "a":
-                await World.CreateAsync(new Node(NodeOf("n2", "two")) { Role = NodeRole.Manager });
-                break;
-            case "the":
-                OtherServices.Clear();
+                await ChangeNodeAsync(node => node.Description.IsEngine = true);
                 break;
             default:
                 _hasSilo = false;
@@ -116,7 +108,6 @@ public sealed class LiveTaskTests : CommandLineTest
     private async Task DeployAsync()
     {
         var node = NodeOf("n1", "one");
-        node.Description.Capabilities.Add(NodeCapabilities.LiveTasks.Name);
         var service = await World.CreateServiceAsync(
             "shop_web", spec => spec.Annotations.Labels["com.docker.stack.namespace"] = "shop");
         await World.CreateAsync(node, ControlWorld.TaskOf(service, "t1", TaskState.Running, nodeId: "n1"));

@@ -141,17 +141,12 @@ public sealed class OrderedStartTests
     }
 
     [Fact]
-    public async Task Start_IsRefusedAsAWhole_ForAnUnknownServiceOrAnOlderManager()
+    public async Task Start_IsRefusedAsAWhole_ForAnUnknownService()
     {
         await _world.DeployAsync(Spec("web", "good"));
         await StopAsync("web");
         var id = _world.Service("web").Id;
         await Assert.ThrowsAsync<UseCaseException>(() => StartAsync(id, "unknown"));
-
-        var node = _world.View.Find<Node>("a")!.Clone();
-        node.Description.Capabilities.Remove(NodeCapabilities.OrderedStarts.Name);
-        _world.Commit(new StoreTransaction().Update(node));
-        await Assert.ThrowsAsync<UseCaseException>(() => StartAsync(id));
 
         Assert.True(_world.Service("web").IsStopped());
     }

@@ -32,7 +32,6 @@ public sealed class NotifyCommandTests : CommandLineTest
         Assert.DoesNotContain("hooks", await DoAsync("notify", "ls", "--output", "json"), StringComparison.Ordinal);
         var stored = World.Store.Current.Find<NotificationChannel>("ops")!;
         Assert.DoesNotContain("hooks", Redaction.Of(stored).ToString(), StringComparison.Ordinal);
-        Assert.Contains("notifications", PromotionRules.AdmissionError(World.Store.Current, []));
 
         Assert.Equal("ops: delivered", await DoAsync("notify", "test", "ops"));
         Assert.Equal(Url, _receiver.Last!.Url.AbsoluteUri);
@@ -77,40 +76,6 @@ public sealed class NotifyCommandTests : CommandLineTest
         var stored = World.Store.Current.Find<NotificationChannel>("ops")!;
         var shown = await DoAsync("notify", "ls", "--output", "json") + Redaction.Of(stored);
         Assert.DoesNotMatch(@"hunter2|\.test|db8", shown);
-    }
-
-    [Fact]
-    public async Task EmailChannel_NeedsCapableManagers_AndFailsOnAnEarlierOne()
-    {
-        var capability = NodeCapabilities.EmailNotifications.Name;
-        List<string> earlier = [.. NodeCapabilities.All.Select(c => c.Name).Where(name => name != capability)];
-        await DoAsync("notify", "add", "hook", Url);
-        Assert.Null(PromotionRules.AdmissionError(World.Store.Current, earlier));
-
-        await DoAsync($"notify add ops smtps://mail.test {Addresses}".Split(' '));
-        Assert.Contains("notifications by email", PromotionRules.AdmissionError(World.Store.Current, earlier));
-        Assert.Equal(0, new Uri(World.Store.Current.Find<NotificationChannel>("ops")!.Url).Port);
-
-        var manager = new Node
-        {
-            Id = "old",
-            Role = NodeRole.Manager,
-            Spec = new NodeSpec { Annotations = new(), DesiredRole = NodeRole.Manager },
-            Description = new NodeDescription { Hostname = "old", Capabilities = { earlier } },
-        };
-        await World.CreateAsync(manager);
-        await FailsAsync("upgrade swarmd on old", $"notify add more smtps://mail.test {Addresses}".Split(' '));
-        var request = new AddChannelRequest
-        {
-            Name = "more",
-            Format = ChannelFormat.Email,
-            Url = "smtps://mail.test",
-            Email = new EmailSettings { From = "a@shop.test", To = "b@shop.test" },
-        };
-        var writes = new ChannelWrites(World.Store, new RandomIdSource(new Random(2)));
-        var refusal = await Assert.ThrowsAsync<UseCaseException>(
-            () => writes.AddAsync(request, TestContext.Current.CancellationToken));
-        Assert.Contains("upgrade swarmd on old", refusal.Message);
     }
 
     [Theory]

@@ -127,7 +127,6 @@ public sealed class ProbedProblemTests
         Assert.Equal("image-copies", Assert.Single(ImageProblems.Of(Swarm.View, [empty, full])).Kind);
         Assert.Empty(FindingsOf(ImageProblems.Of(Swarm.View, [empty])));
 
-        await _world.ChangeNodeAsync(node => node.Description.Capabilities.Add(NodeCapabilities.ImagePrefetch.Name));
         await Swarm.Services.CreateAsync(
             ProblemWorld.Plain($"{SwarmImage.Prefix}app:1"), TestContext.Current.CancellationToken);
 

@@ -73,9 +73,8 @@ public sealed class StatusCommandTests : CommandLineTest
     }
 
     [Fact]
-    public async Task UnknownStackOrAnOlderManager_IsAnError_NotACleanBill()
+    public async Task UnknownStack_IsAnError_NotACleanBill()
     {
-        await FailsAsync("upgrade its swarmd", "status");
         OtherServices.Add(new Answer(new ListProblemsResponse { Summary = new() }));
         await FailsAsync("stack shopp has no services", "status", "--stack", "shopp");
     }

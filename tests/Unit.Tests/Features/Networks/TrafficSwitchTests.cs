@@ -73,15 +73,13 @@ public sealed class TrafficSwitchTests : MonitoredTest
     }
 
     [Fact]
-    public void OlderAgent_AndANewOneWithoutWireGuard_GetNoSession()
+    public void NewAgentWithoutWireGuard_GetsNoSession()
     {
-        var older = new NodeDescription { NetworkOffer = new NetworkOffer { EncryptionKey = Key } };
-        var bare = new NodeDescription { NetworkOffer = new NetworkOffer(), Capabilities = { "encrypt-traffic" } };
-        Assert.Null(TrafficRules.SessionRefusal(View, new Node(), older));
+        var bare = new NodeDescription { NetworkOffer = new NetworkOffer() };
+        Assert.Null(TrafficRules.SessionRefusal(View, new Node(), bare));
 
         Save(TrafficSwitch.Request(View, enabled: true));
 
-        Assert.Contains("upgrade", TrafficRules.SessionRefusal(View, new Node(), older), StringComparison.Ordinal);
         Assert.Contains("WireGuard", TrafficRules.SessionRefusal(View, new Node(), bare), StringComparison.Ordinal);
         Assert.Null(TrafficRules.SessionRefusal(View, new Node { NetworkNumber = 5 }, bare));
     }

@@ -92,8 +92,8 @@ public sealed class NodeChangeTests : FrontEndTest
         await PassAsync(30);
 
         var plan = await RunAsync("node update b --label-rm db --dry-run");
-        var elsewhere = await RunOnTerminalAsync("node update b --label-rm db", "n", hasForecasts: true);
-        var atHome = await RunOnTerminalAsync("node update a --label-rm db", "n", hasForecasts: true);
+        var elsewhere = await RunOnTerminalAsync("node update b --label-rm db", "n");
+        var atHome = await RunOnTerminalAsync("node update a --label-rm db", "n");
 
         Assert.Contains("volume data behind on a", plan.Text, StringComparison.Ordinal);
         Assert.Contains(LeavesData, elsewhere.Text, StringComparison.Ordinal);
@@ -113,7 +113,7 @@ public sealed class NodeChangeTests : FrontEndTest
         await Swarm.DeployAsync(isGlobal ? new ServiceSpec(spec) { Global = new GlobalService() } : spec);
 
         var plan = await RunAsync("node demote a --dry-run");
-        var answer = await RunOnTerminalAsync("node demote a", "n", hasForecasts: true);
+        var answer = await RunOnTerminalAsync("node demote a", "n");
 
         Assert.Contains(warning, plan.Text, StringComparison.Ordinal);
         Assert.Contains(warning, answer.Text, StringComparison.Ordinal);
@@ -156,28 +156,11 @@ public sealed class NodeChangeTests : FrontEndTest
         await DeployDatabaseOnAAsync("node.role==manager");
         var before = SpecOf("a");
 
-        var answer = await RunOnTerminalAsync(command, input, hasForecasts: true);
+        var answer = await RunOnTerminalAsync(command, input);
 
         Assert.Contains(LeavesData, answer.Text, StringComparison.Ordinal);
         Assert.Equal(asks, answer.Text.Contains("[y/N]", StringComparison.Ordinal));
         Assert.Equal((changes, changes), (answer.IsAccepted, !before.Equals(SpecOf("a"))));
-    }
-
-    [Fact]
-    public async Task WithAnOlderManager_ADryRunChangesNothing_AndAChangeStillWarns()
-    {
-        await DeployDatabaseOnAAsync("node.role==manager");
-        var before = View.Version;
-
-        var demotion = await RunOnTerminalAsync("node demote a --dry-run", "", hasForecasts: false);
-        var drain = await RunOnTerminalAsync("node drain a --dry-run", "", hasForecasts: false);
-
-        Assert.Equal((false, true, before), (demotion.IsAccepted, drain.IsAccepted, View.Version));
-        Assert.Contains("the manager is too old", demotion.Text, StringComparison.Ordinal);
-        Assert.Contains(LeavesData, drain.Text, StringComparison.Ordinal);
-        var done = await RunOnTerminalAsync("node drain a", "", hasForecasts: false);
-        Assert.Contains(LeavesData, done.Text, StringComparison.Ordinal);
-        Assert.Equal(Availability.Drain, SpecOf("a").Availability);
     }
 
     [Fact]
@@ -238,16 +221,11 @@ public sealed class NodeChangeTests : FrontEndTest
         Change<Node>("b", node => node.Role = node.Spec.DesiredRole = NodeRole.Manager);
     }
 
-    private async Task<Answer> RunOnTerminalAsync(string line, string input, bool hasForecasts)
+    private async Task<Answer> RunOnTerminalAsync(string line, string input)
     {
         await using var output = new StringWriter();
         using var planner = new ServicePlanner(Store, new RandomIdSource(new Random(7)), Swarm.Time);
-        var unimplemented = new RpcException(new Status(StatusCode.Unimplemented, ""));
-        var manager = new LoopbackInvoker(Api(planner))
-        {
-            Before = method =>
-                hasForecasts || method != "PlanNodeUpdates" ? Task.CompletedTask : Task.FromException(unimplemented),
-        };
+        var manager = new LoopbackInvoker(Api(planner));
         var terminal = new TerminalInfo(HasOutput: true, HasError: true, 200) { HasInput = true, Redraws = false };
         var typed = Encoding.UTF8.GetBytes(input);
         var command = SwarmctlCommand.Create(output, output, _ => manager, () => new MemoryStream(typed));

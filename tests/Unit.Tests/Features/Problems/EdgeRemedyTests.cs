@@ -26,17 +26,6 @@ public sealed class EdgeRemedyTests : RemedyTest
     }
 
     [Fact]
-    public async Task ProxyOutdated_EndsWithAnUpgrade()
-    {
-        var name = NodeCapabilities.RouteAuthentication.Name;
-        await ServeAsync("--label-add swarmorleans.header.X-Frame-Options=DENY");
-        AddNode("b");
-        Change<Node>("b", node => node.Description.Capabilities.Remove(name));
-
-        await RemedyAsync("upgrade the node", () => Change<Node>("b", node => node.Description.Capabilities.Add(name)));
-    }
-
-    [Fact]
     public async Task DefaultSni_EndsWithoutTheSetting()
     {
         await ServeAsync("--route-add b.internal:80");

@@ -229,20 +229,6 @@ public sealed class ReleaseFactTests
         Assert.False(_world.HasFailedRelease());
     }
 
-    [Fact]
-    public async Task WhileAManagerIsOlder_AMigrationKeepsItsSpec()
-    {
-        var node = _world.View.Find<Node>("a")!.Clone();
-        node.Description.Capabilities.Remove(NodeCapabilities.SafeRollbacks.Name);
-        _world.Commit(new StoreTransaction().Update(node));
-        await _world.DeployAsync(Migrated("done:1", "good:1"));
-        await _world.DeployAsync(Migrated("crash0:2", "good:2"));
-        var started = await _world.StartRollbackAsync();
-        Assert.EndsWith("until every manager is upgraded", started.Changes[0].Note, StringComparison.Ordinal);
-        Assert.Equal(Outcome.Succeeded, (await _world.EndAsync(started)).Outcome);
-        Assert.Equal("crash0:2", _world.Service("migrate").Spec.Task.Container.Image);
-    }
-
     [Theory]
     [InlineData("/var/lib/postgresql/data/pgdata", 1)]
     [InlineData("/var/lib/postgresql/data", 0)]

@@ -289,14 +289,4 @@ public sealed class ReleaseOutcomeTests
         Assert.True(RevisionChoice.IsPreviousUnfinished(service, revisions));
         Assert.Equal("good:1", RevisionChoice.LastFinished(service, revisions)!.Spec.Task.Container.Image);
     }
-
-    [Fact]
-    public async Task WhileAManagerIsOlder_ADeploymentMakesNoRelease()
-    {
-        var node = _world.View.Find<Node>("a")!.Clone();
-        node.Description.Capabilities.Remove(NodeCapabilities.Releases.Name);
-        _world.Commit(new StoreTransaction().Update(node));
-        Assert.Null((await _world.StartAsync(Routed("good:1"))).Release);
-        Assert.Null(_world.Service("web").Spec.Update);
-    }
 }

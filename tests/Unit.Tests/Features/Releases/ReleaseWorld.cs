@@ -14,6 +14,7 @@ using SwarmOrleans.Silo.Scheduling;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Tables;
 using SwarmOrleans.Store.Trying;
+using SwarmOrleans.Testing;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 
 namespace SwarmOrleans.Tests.Unit.Releases;
@@ -192,7 +193,7 @@ internal sealed class ReleaseWorld
             },
             NetworkOffer = new(),
             Resources = new Resources { MemoryBytes = Memory },
-            Capabilities = { NodeCapabilities.All.Except([NodeCapabilities.ImagePrefetch]).Select(c => c.Name) },
+            Capabilities = { FrozenCapabilities.Of(allowsExec: true) },
         },
     };
 
@@ -245,6 +246,12 @@ internal sealed class ReleaseWorld
         var isSilent = AreDownNodesSilent && View.Find<Node>(task.NodeId) is { } node && TaskFacts.IsDown(node);
         if (task.Observed() is < TaskState.Assigned or > TaskState.Running || isSilent)
         {
+            return;
+        }
+
+        if (Pulls.Answered(task) is { } pulled)
+        {
+            Commit(new StoreTransaction().Update(pulled));
             return;
         }
 

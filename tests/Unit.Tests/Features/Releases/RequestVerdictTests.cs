@@ -709,18 +709,6 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     }
 
     [Fact]
-    public async Task OlderManager_LeavesTheWarningToTheClient()
-    {
-        Assert.True((await World.DeployAsync(Routed("good:0"))).JudgesRequests);
-        var node = World.View.Find<Node>("a")!.Clone();
-        node.Description.Capabilities.Remove(NodeCapabilities.RequestVerdicts.Name);
-        World.Commit(new StoreTransaction().Update(node));
-
-        Assert.False((await UpdateAsync()).JudgesRequests);
-        Assert.Null(World.Service("web").RequestVerdict);
-    }
-
-    [Fact]
     public async Task DeployedRevert_EndsTheProblem()
     {
         Visitors.Answer = visit => visit.IsNew ? 500 : 200;

@@ -91,15 +91,12 @@ public sealed class SafeDefaultsTests
     [Fact]
     public async Task ServiceOfAnEarlierVersion_KeepsItsOrderAndFailureAction()
     {
-        var node = _world.View.Find<Node>("a")!;
-        var older = node.Clone();
-        older.Description.Capabilities.Remove(NodeCapabilities.Releases.Name);
-        _world.Commit(new StoreTransaction().Update(older));
-        await _world.StartAsync(Routed("good:1"));
-        await _world.PassAsync(5);
-        var upgraded = new Node(_world.View.Find<Node>("a")) { Description = node.Description };
-        _world.Commit(new StoreTransaction().Update(upgraded));
-        Assert.Null((await _world.StartAsync(Routed("good:1"))).Release);
+        await _world.DeployAsync(Routed("good:1"));
+        var stored = _world.Service("web").Clone();
+        stored.HasSafeDefaults = false;
+        stored.Spec.Update = null;
+        stored.Spec.Rollback = null;
+        _world.Commit(new StoreTransaction().Update(stored));
 
         var deployed = await _world.StartAsync(Routed("good:2"));
         Assert.Equal((Order.StopFirst, UpdateConfig.Types.FailureAction.Pause), (Update.Order, Update.FailureAction));

@@ -33,17 +33,13 @@ public sealed class StandbyTests : VisitedWorldTest
     }
 
     [Theory]
-    [InlineData(500, 1, false, 2)]
-    [InlineData(500, 3, false, 2)]
-    [InlineData(Visitors.Closes, 1, false, 2)]
-    [InlineData(Visitors.Hangs, 1, false, 7)]
-    [InlineData(Visitors.Hangs, 3, false, 7)]
-    [InlineData(500, 1, true, 4)]
-    [InlineData(Visitors.Hangs, 1, true, 9)]
-    public async Task BadRelease_CostsSecondsOfErrors_AndThenSingleRequests(
-        int answer, ulong replicas, bool isProxyOlder, int seconds)
+    [InlineData(500, 1, 2)]
+    [InlineData(500, 3, 2)]
+    [InlineData(Visitors.Closes, 1, 2)]
+    [InlineData(Visitors.Hangs, 1, 7)]
+    [InlineData(Visitors.Hangs, 3, 7)]
+    public async Task BadRelease_CostsSecondsOfErrors_AndThenSingleRequests(int answer, ulong replicas, int seconds)
     {
-        Visitors.IsProxyOlder = isProxyOlder;
         Visitors.TimeoutSeconds = 30;
         Visitors.Answer = visit => visit.IsNew ? answer : 200;
         await World.DeployAsync(Routed("good:1", replicas));

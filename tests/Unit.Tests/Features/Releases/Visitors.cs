@@ -48,9 +48,6 @@ internal sealed class Visitors
 
     public bool IsProxyReachable { get; set; } = true;
 
-    /// <summary>The proxy is one of 0.5.0, which knows no roles of backends.</summary>
-    public bool IsProxyOlder { get; set; }
-
     /// <summary>Every request that has reached a task.</summary>
     public List<(DateTimeOffset Time, Visit Visit, int Answer)> Log { get; } = [];
 
@@ -61,7 +58,7 @@ internal sealed class Visitors
         _waiting.RemoveAll(waiting => TryEnd(waiting.Request, waiting.IsAnswered));
         var view = _world.View;
         IEnumerable<IStoreObject> stored = [.. view.All<Service>(), .. view.All<SwarmTask>()];
-        var items = stored.Select(item => AsReceived(ProxyItems.Of(view, item))).OfType<ProxyItem>();
+        var items = stored.Select(item => ProxyItems.Of(view, item)).OfType<ProxyItem>();
         _proxy.Apply(new ProxyRequest { IsComplete = true, Items = { items } });
         foreach (var target in Targets)
         {
@@ -70,19 +67,6 @@ internal sealed class Visitors
         }
 
         return id => new ReportedRequests(IsProxyReachable ? _proxy.Routes.RecentRequestsOf(id) : [], IsProxyReachable);
-    }
-
-    private ProxyItem? AsReceived(ProxyItem? item)
-    {
-        if (item is null || !IsProxyOlder)
-        {
-            return item;
-        }
-
-        var older = OlderProxyDiversion.ItemFor(_world.View, item)?.Clone();
-        older?.Backend?.Role = ProxyBackend.Types.Role.Ordinary;
-        older?.Backend?.IsOutdated = false;
-        return older;
     }
 
     private void Send(string line, string host)

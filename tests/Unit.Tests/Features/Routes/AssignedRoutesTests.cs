@@ -17,7 +17,7 @@ public sealed class AssignedRoutesTests
     {
         using var world = new DispatcherWorld();
         var stream = world.Assignments(world.Register().Messages[0].SessionId);
-        world.Change<Node>(DispatcherWorld.NodeId, n => n.Description.Capabilities.Add(NodeCapabilities.Routes.Name));
+        world.Change<Node>(DispatcherWorld.NodeId, n => n.Description ??= new NodeDescription());
         var service = new Service { Id = "s", Spec = ControlWorld.Spec(change: s => s.Routes.Add(new ServiceRoute { Host = "a.test", TargetPort = 80 })) };
         world.Create(
             new IngressConfig { Id = IngressConfig.RowId, Spec = new IngressSpec { Enabled = true, Constraints = { "node.labels.edge==true" } } },

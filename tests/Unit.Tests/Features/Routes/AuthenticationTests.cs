@@ -152,11 +152,15 @@ public sealed class AuthenticationTests : WireWorld
     }
 
     [Fact]
-    public async Task ProxyThatReadsOnlyTheOlderField_RefusesTheHost()
+    public async Task RoutesOfAManagerOfTheLastRelease_AreReadFromTheirOwnField()
     {
-        Protect($"{Open} a.internal/admin:80,plain-http,basic-auth=users", service => service.FullRoutes.Clear());
-        Assert.Equal(403, (await GetAsync("/admin", As("ana:secret"))).Status);
-        Assert.Equal(403, (await GetAsync("/")).Status);
+        Protect($"{Open} a.internal/admin:80,plain-http,basic-auth=users", service =>
+        {
+            service.FullRoutes.AddRange(service.Routes);
+            service.Routes.Clear();
+        });
+        Assert.Equal(200, (await GetAsync("/admin", As("ana:secret"))).Status);
+        Assert.Equal(401, (await GetAsync("/admin")).Status);
     }
 
     [Fact]
@@ -197,7 +201,7 @@ public sealed class AuthenticationTests : WireWorld
     private void Protect(string routes, Action<ProxyService>? change = null)
     {
         _ = App;
-        var service = OlderProxies.ServiceWith([.. Routes.Parse("route", routes)]);
+        var service = new ProxyService { Routes = { Routes.Parse("route", routes) } };
         service.Passwords["users"] = PasswordFileTests.Parse($"{PasswordFileTests.Ana}\n{PasswordFileTests.Zoe}");
         service.AuthPaths["login.internal/check?x=1"] = "/check";
         change?.Invoke(service);

@@ -91,47 +91,8 @@ public sealed class IngressCommandTests : CommandLineTest, IProxyStatuses
         Assert.Equal($"Replacing the certificate of 1 host from {Staging}\n", LastError);
     }
 
-    [Theory]
-    [InlineData("--access-log=false", "the access log")]
-    [InlineData("--reissue", "reissuing")]
-    [InlineData($"--acme-directory {Production}", "reissuing")]
-    [InlineData("--acme-eab-key-id kid --acme-eab-key-file -", "external account binding")]
-    public async Task NewSetting_NeedsEveryManager(string flags, string feature)
-    {
-        await IssueFromStagingAsync();
-        var description = new NodeDescription { Hostname = "old", Capabilities = { NodeCapabilities.Routes.Name } };
-        var manager = new Node { Id = "old", Role = NodeRole.Manager, Spec = new(), Description = description };
-
-        // It joins after the command's own check.
-        BeforeCall = method => method == "UpdateIngress" ? World.CreateAsync(manager) : Task.CompletedTask;
-        await FailsAsync(feature, [.. Enable, .. flags.Split(' ')]);
-
-        // An older manager would accept the request, so the command must not send it.
-        BeforeCall = method => method == "UpdateIngress" ? throw new InvalidOperationException() : Task.CompletedTask;
-        await FailsAsync("upgrade swarmd on old", [.. Enable, .. flags.Split(' ')]);
-
-        BeforeCall = _ => Task.CompletedTask;
-        await DoAsync([.. Enable, "--acme-email", "ops@shop.test", "--access-log"]);
-    }
-
-    [Theory]
-    [InlineData("--access-log false", "the access log")]
-    [InlineData($"--acme-directory {Production}", "reissuing")]
-    [InlineData("--acme-eab-key-id kid --acme-eab-key-file -", "external account binding")]
-    public async Task NewSetting_KeepsOlderNodesFromPromotion(string flags, string feature)
-    {
-        await IssueFromStagingAsync();
-        string[] older = [NodeCapabilities.Routes.Name];
-        Assert.Null(PromotionRules.AdmissionError(World.Store.Current, older));
-
-        await DoAsync([.. Enable, .. flags.Split(' ')]);
-
-        var error = PromotionRules.AdmissionError(World.Store.Current, older);
-        Assert.Contains(feature, error, StringComparison.Ordinal);
-    }
-
     [Fact]
-    public async Task AccessLog_IsAwaitedOnlyOnNodesThatHaveOne()
+    public async Task AccessLogSetting_IsAwaited()
     {
         Proxies = this;
         var description = new NodeDescription { Hostname = "n" };
@@ -139,13 +100,8 @@ public sealed class IngressCommandTests : CommandLineTest, IProxyStatuses
         await DoAsync("ingress", "enable");
         Assert.Matches("Access log +: true", await DoAsync("ingress", "inspect"));
 
-        await DoAsync("ingress", "enable", "--access-log=false");
-        Assert.Matches("(?s)Access log +: false.*n: serving", await DoAsync("ingress", "inspect"));
-
-        var upgraded = World.Store.Current.Find<Node>("n")!.Clone();
-        upgraded.Description.Capabilities.Add(NodeCapabilities.AccessLog.Name);
-        await World.CommitAsync(new StoreTransaction().Update(upgraded));
-        Assert.Matches("n: it has the previous settings", await DoAsync("ingress", "inspect"));
+        await DoAsync("ingress", "enable", "--access-log=false", "-d");
+        Assert.Matches("(?s)Access log +: false.*n: it has the previous settings", await DoAsync("ingress", "inspect"));
     }
 
     [Fact]

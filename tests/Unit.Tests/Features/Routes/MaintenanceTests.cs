@@ -54,22 +54,6 @@ public sealed class MaintenanceTests : ProxyWorld
     }
 
     [Fact]
-    public async Task OlderProxy_RefusesAllVisitors_AndAnOlderManagerTheCommand()
-    {
-        await _world.DeployAsync(Routed("good:1"));
-        await SetAsync(isOn: true);
-        var node = _world.View.Find<Node>("a")!.Clone();
-        node.Description.Capabilities.Remove(NodeCapabilities.StackMaintenance.Name);
-        node.Description.Capabilities.Remove(NodeCapabilities.Standby.Name);
-        _world.Commit(new StoreTransaction().Update(node));
-
-        var item = OlderProxies.ItemFor(_world.View, node, ProxyItems.Of(_world.View, _world.Service("web")));
-
-        Assert.Equal(["nobody"], Assert.Single(item!.Service.Routes).Allow);
-        await Assert.ThrowsAsync<UseCaseException>(() => SetAsync(isOn: true, "10.0.0.1"));
-    }
-
-    [Fact]
     public async Task InvalidAddress_OrAProjectWithoutRoutes_IsRefused()
     {
         var error = await Assert.ThrowsAsync<UseCaseException>(() => SetAsync(isOn: true));

@@ -70,8 +70,6 @@ public sealed class OwnCertificateTests : CommandLineTest
         Assert.Matches("shop still serves a.shop.test, b.shop.test.*--certificate-rm shop", LastError);
         Assert.Matches("a.shop.test:80 .* secret", await DoAsync("route", "ls"));
         await FailsAsync("--certificate-rm", "secret", "rm", "shop");
-        var older = NodeCapabilities.All.Except([NodeCapabilities.ReplacedCertificates]).Select(c => c.Name);
-        Assert.NotNull(PromotionRules.AdmissionError(View, [.. older]));
 
         await DoAsync(Enable("--certificate-rm shop"));
         Assert.Matches("no certificate covers a.shop.test, b.shop.test", LastError);

@@ -211,8 +211,6 @@ public sealed class RouteCertificateLoopTests
         }
 
         world.Change(request => request.Spec.Console = null);
-        var older = NodeCapabilities.All.Where(c => c != NodeCapabilities.EdgeOptions).Select(c => c.Name).ToList();
-        Assert.Contains("--console", PromotionRules.AdmissionError(world.View, older));
         world.SetHosts(Host);
         Assert.Null(ProxyItems.Of(world.View, world.Row));
         world.PassSeconds(5);
@@ -309,7 +307,7 @@ public sealed class RouteCertificateLoopTests
         {
             Id = "proxy",
             Spec = new NodeSpec(),
-            Description = new NodeDescription { Capabilities = { NodeCapabilities.All.Select(c => c.Name) } },
+            Description = new NodeDescription { Capabilities = { FrozenCapabilities.Of(allowsExec: true) } },
             Status = new NodeStatus { State = NodeStatus.Types.State.Ready },
         }));
 

@@ -97,9 +97,7 @@ public sealed class RouteLogsTests : IAsyncLifetime
     {
         var down = NodeOf("down");
         down.Status.State = NodeStatus.Types.State.Down;
-        var old = NodeOf("old");
-        old.Description.Capabilities.Remove(NodeCapabilities.AccessLog.Name);
-        await _api.Test.CreateAsync(down, old, NodeOf("deleted"));
+        await _api.Test.CreateAsync(down, NodeOf("deleted"));
         File.Delete(_nodes["deleted"].Path);
         _nodes.StopAgent("p2");
         _nodes["p1"].AddRange(1, 1);
@@ -108,7 +106,6 @@ public sealed class RouteLogsTests : IAsyncLifetime
         var output = await RunAsync("route logs");
 
         Assert.Matches("Warning: cannot read the log of node down: it is down\n", output);
-        Assert.Matches("Warning: cannot read the log of node old: its swarmd keeps no access log", output);
         Assert.Matches("Warning: cannot read the log of node p2: node p2 is not responding\n", output);
         Assert.Matches(@"Warning: cannot read the log of node deleted: /\S+ does not exist", output);
         Assert.Matches("Warning: node p1 did not log 7 of its requests", output);
@@ -223,7 +220,7 @@ public sealed class RouteLogsTests : IAsyncLifetime
         Id = id,
         Spec = new NodeSpec(),
         Status = new NodeStatus { State = NodeStatus.Types.State.Ready },
-        Description = new() { Hostname = id, Capabilities = { NodeCapabilities.All.Select(c => c.Name) } },
+        Description = new() { Hostname = id, Capabilities = { FrozenCapabilities.Of(allowsExec: true) } },
     };
 
     private static Service ServiceOf(string stack) => new()

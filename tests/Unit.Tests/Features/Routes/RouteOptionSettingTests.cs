@@ -37,27 +37,6 @@ public sealed class RouteOptionSettingTests : CommandLineTest
         Assert.Equal(Source.LocalCa, RouteQueries.CertificateOf(World.Store.Current, "*.shop.internal").Source);
     }
 
-    [Fact]
-    public async Task OlderProxyNode_GetsNoRedirect_AndIsNamed()
-    {
-        var node = new Node
-        {
-            Id = "old",
-            Spec = new NodeSpec(),
-            Description = new NodeDescription { Hostname = "w1", Capabilities = { NodeCapabilities.Routes.Name } },
-        };
-        await DoAsync("ingress", "enable", "-d");
-        await CreateAsync("shop.internal:80");
-        await DoAsync("service", "update", "a", "--publish-add", "mode=host,target=80");
-        await World.Store.CommitAsync(new StoreTransaction().Create(node), TestContext.Current.CancellationToken);
-        await DoAsync("service", "update", "a", "--route-add", "www.internal,redirect=shop.internal");
-        Assert.Contains("route www.internal: not served on w1", LastError, StringComparison.Ordinal);
-        Assert.Contains("not served on w1: upgrade swarmd", await DoAsync("route", "ls"), StringComparison.Ordinal);
-
-        var item = new ProxyItem { Service = new ProxyService { Routes = { Spec.Routes } } };
-        Assert.Equal(Routes.Parse("route", "shop.internal:80"), OlderProxies.ItemFor(node, item)!.Service.Routes);
-    }
-
     private Task<string> CreateAsync(string routes) =>
         DoAsync("service", "create", "--name", "a", "--image", "i", "--route", routes);
 }

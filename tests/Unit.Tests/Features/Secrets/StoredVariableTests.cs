@@ -134,7 +134,7 @@ public sealed class StoredVariableTests : CheckoutTest
     }
 
     [Fact]
-    public async Task OlderPrograms_NeverDropThem()
+    public async Task ClientThatHasNotReadThem_IsRefused()
     {
         WriteProject("environment: [SHOP_KEY]");
         await ComposeAsync("env set SHOP_KEY=sesame");
@@ -142,10 +142,6 @@ public sealed class StoredVariableTests : CheckoutTest
 
         var error = await Assert.ThrowsAsync<UseCaseException>(() => Swarm.StartAsync(ReleaseWorld.Spec("web", "x")));
         Assert.Contains("has not read: SHOP_KEY", error.Message);
-        Change<Node>("a", node => node.Description.Capabilities.Remove(NodeCapabilities.StoredVariables.Name));
-        Assert.Contains("upgrade swarmd", await ComposeAsync("env set A=1", succeeds: false));
-        var older = View.Find<Node>("a")!.Description.Capabilities;
-        Assert.Contains("stored variables", PromotionRules.AdmissionError(View, older));
     }
 
     [Fact]

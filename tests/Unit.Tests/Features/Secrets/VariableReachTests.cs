@@ -23,14 +23,6 @@ public sealed class VariableReachTests : CheckoutTest
     }
 
     [Fact]
-    public async Task OlderManager_StoresOnlyValues_AndSaysSo()
-    {
-        Write("saved", "A=1\nB=${A}");
-        Change<Node>("a", node => node.Description.Capabilities.Remove(NodeCapabilities.VariableReferences.Name));
-        Assert.Contains("B: stored without references", await ComposeAsync($"env import {PathOf("saved")}"));
-    }
-
-    [Fact]
     [Covers("VAR-6")]
     public async Task VariableThatReachesNoService_IsNamed()
     {

@@ -51,7 +51,6 @@ public sealed class MemberEngineTests : CommandLineTest
         Assert.Equal(("/run/api.sock", "/var/run/docker.sock"), (Source(), View.Find<SwarmTask>("task")!.Spec.Container.Mounts[0].Source));
         Assert.Equal(["task"], View.Find<Node>("a-engine")!.FormerManager.StaleTaskIds);
         Assert.Null(FormerManagers.Link(View, View.Find<Node>("a-agent")!));
-        Assert.Contains("nodes taken over from Docker", PromotionRules.AdmissionError(View, [.. NodeCapabilities.All.Select(c => c.Name).Except(["migration"])]), StringComparison.Ordinal);
         await World.Nodes.RemoveAsync("a-agent", force: true, Stop);
         Assert.Equal("/var/run/docker.sock", Source());
     }
@@ -133,7 +132,7 @@ public sealed class MemberEngineTests : CommandLineTest
         {
             Hostname = name,
             NetworkOffer = new NetworkOffer(),
-            Capabilities = { NodeCapabilities.All.Select(c => c.Name) },
+            Capabilities = { FrozenCapabilities.Of(allowsExec: true) },
             MemberEngine = engine is null ? null : new MemberEngine { NodeId = engine, ApiSocket = "/run/api.sock" },
         },
     };

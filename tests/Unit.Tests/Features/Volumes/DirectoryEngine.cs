@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
+using SwarmOrleans.Agent.Backups;
 using SwarmOrleans.Agent.Linux;
 using SwarmOrleans.Agent.Sessions;
 using SwarmOrleans.Agent.Volumes;
@@ -16,9 +17,15 @@ internal sealed class DirectoryEngine : IEngineVolumes, INodeStreams, IAsyncDisp
 {
     private readonly List<Task> _handlers = [];
     private readonly LocalVolumeAgent _agent;
+    private readonly RestoreAgent _restores;
 
-    public DirectoryEngine() => _agent = new LocalVolumeAgent(
-        this, new DiskBudget(TimeProvider.System), "n", TimeProvider.System, NullLogger.Instance);
+    public DirectoryEngine()
+    {
+        var time = TimeProvider.System;
+        _agent = new LocalVolumeAgent(this, new DiskBudget(time), "n", time, NullLogger.Instance);
+        var volumes = new VolumeAccess(this, new StagingArea(this, "n"), new DiskBudget(time), time);
+        _restores = new RestoreAgent(volumes, null!, null!, null!);
+    }
 
     public string Root { get; } = Directory.CreateTempSubdirectory("volumes").FullName;
 
@@ -42,7 +49,10 @@ internal sealed class DirectoryEngine : IEngineVolumes, INodeStreams, IAsyncDisp
     public Task<NodeStream> OpenAsync(string nodeId, string protocol, CancellationToken cancellationToken)
     {
         var (near, far) = Pair();
-        _handlers.Add(new StreamAcceptor(new Dictionary<string, Func<NodeStream, CancellationToken, Task>>(), NullLogger.Instance).ServeAsync(far, nodeId, _agent.ServeAsync));
+        var acceptor = new StreamAcceptor(
+            new Dictionary<string, Func<NodeStream, CancellationToken, Task>>(), NullLogger.Instance);
+        var isRestore = protocol == BackupNames.RestoreProtocol;
+        _handlers.Add(acceptor.ServeAsync(far, nodeId, isRestore ? _restores.ServeAsync : _agent.ServeAsync));
         return Task.FromResult(near);
     }
 

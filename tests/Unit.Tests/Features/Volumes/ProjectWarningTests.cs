@@ -79,8 +79,7 @@ public sealed class ProjectWarningTests : IDisposable
     [Fact]
     public async Task NodesThatCannotRestartInPlace_AreNamed_IfAChangedServiceMayRunThere()
     {
-        var capability = NodeCapabilities.Lifecycle.Name;
-        await _world.ChangeNodeAsync("b", node => node.Description.Capabilities.Remove(capability));
+        await _world.ChangeNodeAsync("b", node => node.Description.IsEngine = true);
 
         Assert.Matches("^tasks of shop_db may run on b, ", Assert.Single(await DeployAsync(Request("init: true"))));
         Assert.Empty(await DeployAsync(Request("init: true")));

@@ -11,10 +11,13 @@ namespace SwarmOrleans.Tests.Unit.Agent.LocalVolumes;
 public sealed class VolumeServerTests : IAsyncLifetime
 {
     private readonly DirectoryEngine _engine = new();
+    private readonly RestoreCommand _restore = new() { Volume = "data", AsideName = "aside", OperationId = "first" };
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     private VolumeAgents Agents => new(_engine, TimeProvider.System);
+
+    private RestoreAgents Restores => new(_engine);
 
     public async ValueTask InitializeAsync()
     {
@@ -29,9 +32,9 @@ public sealed class VolumeServerTests : IAsyncLifetime
     public async Task ImportThenExport_KeepsModesLinksAndExtendedAttributes()
     {
         var file = new PaxTarEntry(TarEntryType.RegularFile, "é f", [new("SCHILY.xattr.user.tag", "value")]) { Mode = (UnixFileMode)0x1e8 };
-        using var staged = await StageAsync(Tar(file, new PaxTarEntry(TarEntryType.SymbolicLink, "link") { LinkName = "/etc/passwd" }));
+        await StageAsync(Tar(file, new PaxTarEntry(TarEntryType.SymbolicLink, "link") { LinkName = "/etc/passwd" }));
         Assert.Equal(["old"], Files());
-        await staged.InstallAsync(null, Stop);
+        await InstallAsync();
 
         using var reader = new TarReader(await ExportAsync(isLive: false));
         var entries = Enumerable.Range(0, 4).Select(_ => reader.GetNextEntry()).OfType<PaxTarEntry>().ToDictionary(e => e.Name);
@@ -40,13 +43,12 @@ public sealed class VolumeServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Identity_IsInstalledOutsideTheData_AndOnlyThatCopyIsMarked()
+    public async Task Identity_IsKeptOutsideTheData_AndOnlyThatCopyIsMarked()
     {
         var directory = Path.Combine(_engine.Root, "data");
         var identity = new CopyIdentity { Id = "new", Generation = 3 };
-        using var staged = await StageAsync(Tar(Zeros("a")));
-        await staged.InstallAsync(identity, Stop);
-        Assert.Equal(["a"], Files());
+        IdentityFiles.Change(directory, _ => identity);
+        Assert.Equal(["old"], Files());
 
         await Agents.SupersedeAsync("n", "data", new CopyIdentity { Id = "other", SupersededVersion = 5 }, Stop);
         Assert.Equal(identity, IdentityFiles.Read(directory));
@@ -89,53 +91,19 @@ public sealed class VolumeServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task InstallOfAnOlderManager_SetsTheFormerDataAside_AlsoIfItIsRepeated()
-    {
-        foreach (var name in (string[])["first", "second"])
-        {
-            using var staged = await StageAsync(Tar(Zeros(name)));
-            await staged.InstallAsync(new CopyIdentity { Id = "move" }, Stop);
-        }
-
-        await _engine.IdleAsync();
-        var aside = Assert.Single((await _engine.ListAsync(Stop)).Local, name => name != "data");
-        Assert.Equal("old", await File.ReadAllTextAsync(_engine.PathOf(aside, "old"), Stop));
-        Assert.Equal(["second"], Files());
-    }
-
-    [Fact]
     public Task VolumeWithData_NeedsForce() => AssertRefusedAsync("not empty", StageAsync(Tar(Zeros("a")), overwrite: false));
 
     [Fact]
     public Task WrongChecksum_IsRefused() => AssertRefusedAsync("checksum", StageAsync(Tar(Zeros("a")), checksum: ByteString.Empty));
 
     [Fact]
-    public async Task SupersededImport_CannotInstall()
-    {
-        using var first = await StageAsync(Tar(Zeros("first")));
-        using var second = await StageAsync(Tar(Zeros("second")));
-        await second.InstallAsync(null, Stop);
-
-        await Assert.ThrowsAsync<NodeStreamException>(() => first.InstallAsync(null, Stop));
-        Assert.Equal(["second"], Files());
-    }
-
-    [Fact]
-    public async Task Container_BlocksExportAndInstall_ButNotALiveExport()
+    public async Task Container_BlocksAnExport_ButNotALiveOne()
     {
         _engine.WasMounted = true;
         await AssertRefusedAsync("during the copy", ExportAsync(isLive: false));
         _engine.Users.Add(new VolumeUser("stranger", IsTask: false, IsRunning: true));
         await AssertRefusedAsync("stranger", ExportAsync(isLive: false));
         Assert.NotEqual(0, (await ExportAsync(isLive: true)).Length);
-
-        await AssertRefusedAsync("stranger", InstallAsync());
-
-        async Task InstallAsync()
-        {
-            using var staged = await StageAsync(Tar(Zeros("a")));
-            await staged.InstallAsync(null, Stop);
-        }
     }
 
     private static PaxTarEntry Zeros(string name) => new(TarEntryType.RegularFile, name) { DataStream = new MemoryStream(new byte[1024]) };
@@ -161,13 +129,17 @@ public sealed class VolumeServerTests : IAsyncLifetime
         Assert.Equal(["data"], (await _engine.ListAsync(Stop)).Local);
     }
 
-    private async Task<IStagedVolume> StageAsync(byte[] archive, bool overwrite = true, ByteString? checksum = null)
+    private async Task StageAsync(byte[] archive, bool overwrite = true, ByteString? checksum = null)
     {
         var (client, manager) = DirectoryEngine.Pair();
         var summary = await client.SendArchiveAsync(new MemoryStream(archive), Stop);
         await client.SendAsync(new ArchiveSummary(summary) { Checksum = checksum ?? summary.Checksum }, Stop);
-        return await Agents.ImportAsync("n", new NodeVolume { Name = "data" }, overwrite, manager, _ => { }, Stop);
+        var import = new RestoreCommand(_restore) { Verb = RestoreCommand.Types.Verb.Import, Force = overwrite };
+        await Restores.ImportAsync("n", import, manager, () => Task.CompletedTask, Stop);
     }
+
+    private Task<RestoreReply> InstallAsync() =>
+        Restores.RunAsync("n", new(_restore) { Verb = RestoreCommand.Types.Verb.Install, Sequence = 1 }, Stop);
 
     private async Task<Stream> ExportAsync(bool isLive)
     {

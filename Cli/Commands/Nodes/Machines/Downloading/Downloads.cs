@@ -1,6 +1,7 @@
 using System.Net;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Utilities.Texts;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
 
@@ -81,7 +82,7 @@ internal sealed class Downloads(Func<HttpMessageHandler> createHandler, TimeProv
         {
             if (file.Position + count > maxBytes)
             {
-                throw new IOException($"it is larger than {Text.Size(maxBytes)}");
+                throw new IOException($"it is larger than {ByteSize.Format(maxBytes)}");
             }
 
             await file.WriteAsync(buffer.AsMemory(0, count), cancellationToken);

@@ -87,11 +87,6 @@ internal sealed class ClusterCreation(MachineRun run, string name, bool? encrypt
         }
 
         obstacles.AddRange(MachineChecks.Setup(_machines, _packages, clusterId));
-        if (Pools is not null && _packages.Find(package => package.Build.IsOlderThan(new("0.5.0-0"))) is { } old)
-        {
-            obstacles.Add($"--default-addr-pool: needs a package of version 0.5.0 or later, not {old.Build}");
-        }
-
         foreach (var machine in _machines.Where(machine => machine != founder && machine.Facts.Identity is null))
         {
             if (founder?.Facts.Creation is { IsFinished: true })

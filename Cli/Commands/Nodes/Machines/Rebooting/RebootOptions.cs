@@ -19,8 +19,8 @@ internal sealed record RebootOptions(string[] Nodes, List<string> Urls)
     public string Command { get; init; } = "";
 
     /// <summary>A task that has come back without its data is ready all the same.</summary>
-    public override bool AlsoCounts(Problem problem) =>
-        problem.Kind is "volume-warning" or "volume-fault";
+    public override bool IsStoppedBy(Problem problem) =>
+        RestartVerdict.IsSerious(problem) || problem.Kind is "volume-warning" or "volume-fault";
 
     /// <summary>Whether a machine is rebooted, once its updates and the command are done.</summary>
     public bool Reboots(MachineFacts facts) =>

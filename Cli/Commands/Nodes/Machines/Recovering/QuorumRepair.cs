@@ -13,7 +13,6 @@ namespace SwarmOrleans.Cli.Commands.Nodes;
 /// <param name="confirm">Asks a question, and throws unless the user agrees.</param>
 internal sealed class QuorumRepair(MachineRun run, string context, UnlockKey? key, Func<string, Task> confirm)
 {
-    private static readonly Build OldestBuild = new("0.5.0-0");
     private static readonly TimeSpan ResumeTimeout = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(20);
 
@@ -161,9 +160,10 @@ internal sealed class QuorumRepair(MachineRun run, string context, UnlockKey? ke
             .Select(manager => $"manager {manager.Hostname} still answers at {manager.Addr}; "
                 + "unlock or restart its swarmd, or power it off")
             .ToList();
-        if (!chosen.Facts.HasPackage || chosen.Facts.Installed.IsOlderThan(OldestBuild))
+        if (!chosen.Facts.HasPackage)
         {
-            obstacles.Add($"{chosen.Name}: it needs the package of 0.5.0 or later; see \"Lost quorum\" in the manual");
+            obstacles.Add(
+                $"{chosen.Name}: its swarmd is not from the Debian package; see \"Lost quorum\" in the manual");
         }
 
         if (key is null && (await swarm.ClusterAsync()).Spec.EncryptionConfig?.AutoLockManagers == true)

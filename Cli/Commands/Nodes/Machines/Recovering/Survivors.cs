@@ -6,10 +6,10 @@ namespace SwarmOrleans.Cli.Commands.Nodes;
 /// <param name="answers">The status of each manager that ssh reaches, as that manager sees it.</param>
 internal sealed class Survivors(IReadOnlyList<GetClusterStatusResponse> answers)
 {
-    /// <summary>The one whose log is the newest, as Raft compares logs. Earlier releases tell less.</summary>
+    /// <summary>The one whose log is the newest, as Raft compares logs.</summary>
     public GetClusterStatusResponse Chosen => field ??= answers
-        .OrderByDescending(answer => KnowLogs ? OwnReport(answer).LastLogTerm : 0)
-        .ThenByDescending(answer => KnowLogs ? OwnReport(answer).LastLogIndex : 0)
+        .OrderByDescending(answer => OwnReport(answer).LastLogTerm)
+        .ThenByDescending(answer => OwnReport(answer).LastLogIndex)
         .ThenByDescending(answer => OwnReport(answer).AppliedIndex)
         .ThenBy(answer => answer.AnsweredBy, StringComparer.Ordinal)
         .First();
@@ -17,8 +17,6 @@ internal sealed class Survivors(IReadOnlyList<GetClusterStatusResponse> answers)
     public List<ManagerReport> Lost => [.. Chosen.Managers.Where(manager => !IsSurvivor(manager))];
 
     public bool HaveLeader => answers.Any(answer => answer.Managers.Any(manager => manager.IsLeader));
-
-    private bool KnowLogs => answers.All(answer => OwnReport(answer).LastLogIndex > 0);
 
     /// <summary>A manager answers while it replays its log, and then knows too few managers or none.</summary>
     public static bool HasReadItsLog(GetClusterStatusResponse answer) => OwnReport(answer).IsReachable;

@@ -13,8 +13,8 @@ internal abstract record RestartOptions(string Work, string RunningTasks)
 
     public string[] IgnoredKinds { get; init; } = [];
 
-    /// <summary>Whether a new problem stops this command, beside those that stop both.</summary>
-    public virtual bool AlsoCounts(Problem problem) => false;
+    /// <summary>Whether a problem that has appeared since a restart stops this command.</summary>
+    public abstract bool IsStoppedBy(Problem problem);
 
     /// <summary>Also reads the whole output of <c>cluster unlock-key</c>.</summary>
     public static async Task<UnlockKey?> ReadKeyAsync(string? file, CancellationToken cancellationToken)

@@ -27,7 +27,7 @@ internal static class RestartVerdict
         }
 
         var problems = diagnosis.Problems.Concat(diagnosis.Pending);
-        foreach (var problem in problems.Where(problem => Counts(problem) || options.AlsoCounts(problem)))
+        foreach (var problem in problems.Where(options.IsStoppedBy))
         {
             var isKnown = knownProblems.Contains(KeyOf(problem, problem.Severity));
             if (!isKnown && !options.IgnoredKinds.Contains(problem.Kind))
@@ -40,14 +40,14 @@ internal static class RestartVerdict
         return null;
     }
 
-    private static string KeyOf(Problem problem, Severity severity) => $"{problem.Id}.{(int)severity}";
-
-    // Other warnings, as of backups and volumes, are often ones that the former version could not see.
-    private static bool Counts(Problem problem) => problem switch
+    /// <summary>Whether the problem is about a node or running services. Warnings about backups are not.</summary>
+    public static bool IsSerious(Problem problem) => problem switch
     {
         { Severity: Severity.Critical } => true,
         { Kind: "below-replicas" or "crash-loop" or "overlay-blocked" or "no-engine" or "no-overlay" } => true,
         { Severity: Severity.Warning, Object.Type: ProblemObject.Types.Type.Node } => true,
         _ => false,
     };
+
+    private static string KeyOf(Problem problem, Severity severity) => $"{problem.Id}.{(int)severity}";
 }

@@ -112,8 +112,7 @@ join_swarm() { # TOKEN ADDRESS...
   forget quorum
   state=$(option '--state-dir|-d' /var/lib/swarmd)
   [ "$state" = /var/lib/swarmd ] || set -- --state-dir "$state" "$@"
-  # Up to 0.4.0, swarmd unpacks a library.
-  export DOTNET_BUNDLE_EXTRACT_BASE_DIR=/var/cache/swarmd SYSTEMD_LOG_LEVEL=warning
+  export SYSTEMD_LOG_LEVEL=warning
   printf '%s\n' "$token" | timeout 400 swarmd join --token - "$@" ||
     fail 'The join has not completed. Options of swarmd belong in /etc/default/swarmd there.'
   start_swarmd

@@ -48,6 +48,7 @@ inspect() {
   fact state "$state"
   fact certificate "$(base64 -w 0 "$state/certificates/swarm-node.crt")"
   fact joined "$([ -e "$state/join.json" ] && echo yes)"
+  fact macvlan "$(grep -qs '^link add ' "$state/worker/network-devices" && echo yes)"
   fact package-status "$(package_field swarmorleans db:Status-Status)"
   fact package-want "$(package_field swarmorleans db:Status-Want)"
   fact version "$(package_field swarmorleans Version)"

@@ -61,8 +61,7 @@ run_leave() { # STATE-DIRECTORY [FLAG...]
   set -- --executor "$(option --executor auto)" --state-dir "$@"
   engine=$(option --engine-addr '')
   [ -z "$engine" ] || set -- "$@" --engine-addr "$engine"
-  # Up to 0.4.0, swarmd unpacks a library.
-  DOTNET_BUNDLE_EXTRACT_BASE_DIR=/var/cache/swarmd timeout 400 swarmd leave "$@" 2>&1
+  timeout 400 swarmd leave "$@" 2>&1
 }
 
 # Without --force, so that swarmd refuses if the node is a manager again. Nothing is written to the connection before

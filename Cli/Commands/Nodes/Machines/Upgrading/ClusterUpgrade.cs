@@ -1,5 +1,6 @@
 using Grpc.Core;
 using SwarmOrleans.Cli.Platform;
+using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
 
@@ -38,6 +39,7 @@ internal sealed class ClusterUpgrade(
         }
 
         var plan = await PlanAsync();
+        await RequireNoObsoleteRestoreAsync();
         if (!run.IsDryRun)
         {
             await run.OnAllAsync(machines, machine => machine.ClaimAsync());
@@ -51,9 +53,6 @@ internal sealed class ClusterUpgrade(
             var loop = new RollingRestart(run, swarm, options, plan.Pending);
             await loop.CheckManagersAsync(machine => machine.Facts.Upgrade is not null);
             await UpgradeAsync(plan, loop);
-
-            // The earlier release may have stored no destinations.
-            await SaveAsync(inventory);
         }
 
         await ReportAsync(plan);
@@ -76,6 +75,16 @@ internal sealed class ClusterUpgrade(
         }
 
         return plan;
+    }
+
+    private async Task RequireNoObsoleteRestoreAsync()
+    {
+        var backups = await new BackupControl.BackupControlClient(swarm.Manager).ListBackupsAsync(new(), swarm.Options);
+        MachineRun.Refuse(
+            from restore in backups.Restores
+            where restore.IsObsolete()
+            select $"volume {restore.Volume} is being restored in the way of version 0.2.0, which the new version "
+                + $"cannot continue; wait for the end, or run \"swarmctl volume cancel {restore.Volume}\"");
     }
 
     private async Task UpgradeAsync(UpgradePlan plan, RollingRestart loop)

@@ -7,6 +7,7 @@ namespace SwarmOrleans.Cli.Commands.Nodes;
 internal sealed class UpgradePlan
 {
     private readonly List<Package> _packages;
+    private readonly List<Node> _tooOld = [];
 
     /// <param name="nodes">The swarm's nodes.</param>
     /// <param name="machines">Those that ssh has reached.</param>
@@ -17,6 +18,11 @@ internal sealed class UpgradePlan
         foreach (var node in nodes.OrderBy(Lookup.NameOf, StringComparer.Ordinal))
         {
             Add(node, machines.Find(machine => machine.NodeId == node.Id));
+        }
+
+        if (_tooOld.Count > 0)
+        {
+            Obstacles.Insert(0, DescribeTooOld());
         }
 
         Pending = [.. Pending.OrderBy(machine => RankOf(machine, nodes))];
@@ -68,6 +74,20 @@ internal sealed class UpgradePlan
         return newer is null ? null : $"it has {newer}, so {package.Build} is a downgrade and may not open its state";
     }
 
+    // A worker that is down holds nothing up: it gets no session before it is upgraded.
+    private static bool IsRunningTooOld(Node node) =>
+        ProtocolLevels.IsTooOld(node.Description) && (NodeHealth.IsReady(node) || NodeHealth.IsManager(node));
+
+    private string DescribeTooOld()
+    {
+        var names = string.Join(", ", _tooOld.Select(Lookup.NameOf));
+        var remedy = _tooOld.Exists(node => NodeHealth.IsManager(node) && NodeHealth.IsReady(node))
+            ? $"Upgrade to {ProtocolLevels.OldestVersion} first, with that version's swarmctl and package. "
+                + $"Or {OldVersions.SwarmRemedy}"
+            : $"For each of them, {OldVersions.NodeRemedy}";
+        return $"{names}: a running swarm cannot be upgraded from {OldVersions.Daemon}. {remedy}";
+    }
+
     private void Add(Node node, Machine? machine)
     {
         var name = Lookup.NameOf(node);
@@ -81,6 +101,18 @@ internal sealed class UpgradePlan
         if (Downgrade(_packages[0], reported, machine?.Facts) is { } downgrade)
         {
             Obstacles.Add($"{name}: {downgrade}");
+            return;
+        }
+
+        if (IsRunningTooOld(node))
+        {
+            _tooOld.Add(node);
+            return;
+        }
+
+        if (machine?.Facts.UsesMacvlan == true)
+        {
+            Obstacles.Add($"{name}: {OldVersions.Macvlan}");
             return;
         }
 
@@ -117,6 +149,8 @@ internal sealed class UpgradePlan
 
     private string? ObstacleOf(Node node, MachineFacts? facts) => facts switch
     {
+        _ when ProtocolLevels.IsTooOld(node.Description) =>
+            $"it last ran {OldVersions.Daemon}; {OldVersions.NodeRemedy}",
         null => "it has no ssh destination that answers; add its USER@HOST to the command",
         { Upgrade: null, HasPackage: false } => "its swarmd is not from the Debian package; replace it by hand",
         { Upgrade: null, IsServiceActive: false } => "its service swarmd does not run; start it",

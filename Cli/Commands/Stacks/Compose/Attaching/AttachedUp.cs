@@ -26,7 +26,6 @@ internal sealed class AttachedUp(
     public static async Task<AttachedUp> PrepareAsync(
         GlobalOptions globals, ParseResult result, string project, AbortRule rule, CancellationToken cancellationToken)
     {
-        await new ServiceCommander(globals, result).RequireSupportAsync(cancellationToken);
         var states = await StackState.ReadAsync(globals.Connect(result), project, cancellationToken);
         var tasks = states.SelectMany(state => state.Tasks).ToDictionary(task => task.Id);
         return new AttachedUp(globals, result, project, rule, tasks);

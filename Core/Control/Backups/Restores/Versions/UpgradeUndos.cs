@@ -26,7 +26,6 @@ internal static class UpgradeUndos
             return;
         }
 
-        ManagerCapabilities.Require(view, NodeCapabilities.DatabaseUpgrades);
         var change = VersionChanges.Of(changed)!;
         var service = view.FindByName<Service>(change.ServiceName);
         if (service is not { PendingDelete: false } || ServerVersions.MountOf(service.Spec, change) is not { } mount)

@@ -72,32 +72,6 @@ public sealed class ServiceSettingTests : CommandLineTest
     }
 
     [Fact]
-    public async Task Capability_IsRefused_UntilEveryManagerHasIt()
-    {
-        var capability = NodeCapabilities.SettingLabels;
-        await World.CreateAsync(NodeWith("new", NodeRole.Manager, capability.Name), NodeWith("old", NodeRole.Manager), NodeWith("a-worker", NodeRole.Worker));
-        await FailsAsync("upgrade swarmd on old", "service", "create", $"--label={Rebalance}=true", "x");
-        Assert.Empty(World.Store.Current.All<Service>());
-        Assert.Throws<UseCaseException>(() => ManagerCapabilities.Require(World.Store.Current, capability));
-
-        var upgraded = World.Store.Current.Find<Node>("old")!.Clone();
-        upgraded.Description.Capabilities.Add(capability.Name);
-        await World.CommitAsync(new StoreTransaction().Update(upgraded));
-        await DeployAsync($"{Rebalance}=true");
-        Assert.NotNull(Spec.Rebalance);
-    }
-
-    [Fact]
-    public async Task OutdatedNode_IsNotPromoted_WhileAServiceUsesWhatItLacks()
-    {
-        await World.CreateAsync(NodeWith("old", NodeRole.Worker));
-        var id = await DoAsync("service", "create", "--name=proxy", "--bind=/var/run/docker.sock:/s", "x");
-        await FailsAsync("which service proxy uses; upgrade its swarmd first", "node", "promote", "old");
-        await World.RemoveServiceAsync(id);
-        await DoAsync("node", "promote", "old");
-    }
-
-    [Fact]
     public async Task ClusterDefaults_HaveFlags()
     {
         var spec = new ClusterSpec { Annotations = new Annotations { Name = "default" }, Orchestration = new OrchestrationConfig(), CaConfig = new CAConfig() };
@@ -107,9 +81,6 @@ public sealed class ServiceSettingTests : CommandLineTest
         Assert.Equal((Strategy.Binpack, 3U), (spec.PlacementStrategy, spec.Orchestration.RevisionHistoryLimit));
         Assert.Matches("Placement strategy +: binpack", await DoAsync("cluster", "inspect", "default"));
     }
-
-    private static Node NodeWith(string name, NodeRole role, params string[] capabilities) =>
-        new() { Id = name, Role = role, Spec = new NodeSpec(), Description = new NodeDescription { Hostname = name, Capabilities = { capabilities } } };
 
     private Task<string> DeployAsync(string label) =>
         StoreAsync($$"""services: {w: {image: x, deploy: {labels: [{{label}}] } } }""", "stack", "deploy", "--detach", "-c", "-", "t");

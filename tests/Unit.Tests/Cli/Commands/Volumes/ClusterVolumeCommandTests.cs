@@ -74,7 +74,7 @@ public sealed class ClusterVolumeCommandTests : CommandLineTest
     private async Task StartPluginAsync(Action<Volume> answer)
     {
         var node = new Node { Id = "m1", Role = NodeRole.Manager, Spec = new() };
-        node.Description = new() { Hostname = "m1", Capabilities = { NodeCapabilities.ClusterVolumes.Name } };
+        node.Description = new() { Hostname = "m1" };
         node.Description.CsiInfo.Add(new NodeCSIInfo { PluginName = "loop", NodeId = "m1" });
         await World.CreateAsync(node);
         BeforeCall = async method =>

@@ -64,7 +64,6 @@ public sealed class ComposeMountTests : ComposeTest
         Services(Database, "volumes: {v: }");
         await DoAsync(Up);
         await ReplaceNodeAsync();
-        await AddOlderManagerAsync();
         var directory = _volumes.Add($"{Files.Root}/data", "node1", claim);
         if (hasData)
         {

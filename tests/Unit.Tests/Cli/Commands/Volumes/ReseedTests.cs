@@ -212,8 +212,7 @@ public sealed class ReseedTests : ComposeTest, INodeStreams
 
         WriteProject("");
         await DoAsync(Up);
-        var node = World.Store.Current.Find<Node>("node1")!.Clone();
-        node.Description.Capabilities.Add(NodeCapabilities.Reseeding.Name);
+        var node = World.Store.Current.Find<Node>("node1")!;
         var copy = new VolumeCopy { Id = VolumeCopy.IdOf(node.Id, Volume), NodeId = node.Id, Volume = Volume };
         var record = World.Store.Current.FindByName<Config>(MountRecord.NameOf("shop"))!.Clone();
         if (isFromOldClient)
@@ -221,6 +220,6 @@ public sealed class ReseedTests : ComposeTest, INodeStreams
             Assert.True(record.Spec.Annotations.Labels.Remove($"seed:{Volume}"));
         }
 
-        await World.CommitAsync(new StoreTransaction().Update(node).Create(copy).Update(record));
+        await World.CommitAsync(new StoreTransaction().Create(copy).Update(record));
     }
 }

@@ -29,6 +29,9 @@ internal sealed class ModelMachine(string name, ModelSwarm swarm) : IRootShell
 
     public string Reported { get; private set; } = "";
 
+    /// <summary>Its swarmd is older than the oldest version that a running swarm can be upgraded from.</summary>
+    public bool IsTooOld { get; set; }
+
     public bool IsUp { get; set; }
 
     public bool IsLocked { get; private set; }

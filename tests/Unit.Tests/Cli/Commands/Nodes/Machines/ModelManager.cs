@@ -29,7 +29,12 @@ internal sealed class ModelManager(ModelSwarm swarm) : SwarmOrleans.Contracts.Co
         {
             Id = machine.Name,
             Spec = new() { Annotations = new(), DesiredRole = machine.Role!.Value },
-            Description = new() { Hostname = machine.Name, SwarmdVersion = machine.Reported },
+            Description = new()
+            {
+                Hostname = machine.Name,
+                SwarmdVersion = machine.Reported,
+                ProtocolLevel = machine.IsTooOld ? 0 : ProtocolLevels.Current,
+            },
             Status = new(machine.Stored.Status ?? new())
             {
                 State = machine.Serves ? NodeStatus.Types.State.Ready : NodeStatus.Types.State.Down,
@@ -73,6 +78,9 @@ internal sealed class ModelManager(ModelSwarm swarm) : SwarmOrleans.Contracts.Co
         swarm.Traffic.Enabled = request.Enabled;
         return Task.FromResult(swarm.Traffic);
     }
+
+    public Task<ListBackupsResponse> ListBackups(ListBackupsRequest request, ServerCallContext context) =>
+        Task.FromResult(new ListBackupsResponse { Restores = { swarm.Restores } });
 
     public Task Backup(BackupRequest request, IServerStreamWriter<BackupPart> parts, ServerCallContext context)
     {

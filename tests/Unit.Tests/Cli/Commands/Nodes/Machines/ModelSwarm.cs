@@ -60,6 +60,8 @@ internal sealed class ModelSwarm : IDisposable
 
     public List<Finding> Findings { get; } = [];
 
+    public List<VolumeRestore> Restores { get; } = [];
+
     public static string BuildIn(string package) => new Fields(package.Split('\n'), ':')["Version"];
 
     /// <summary>An archive whose control member is plain text.</summary>

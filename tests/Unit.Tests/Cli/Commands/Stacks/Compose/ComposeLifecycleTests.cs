@@ -51,26 +51,6 @@ public sealed class ComposeLifecycleTests : RunningProjectTest
         Assert.Equal(events, string.Join('|', Events));
     }
 
-    [Theory]
-    [InlineData("start")]
-    [InlineData("up -d --no-push-local")]
-    public async Task WithManagersThatNeitherAssessNorOrder_TheClientDoesBoth(string line)
-    {
-        var node = World.Store.Current.Find<Node>("node1")!.Clone();
-        node.Role = NodeRole.Manager;
-        var older = NodeCapabilities.All.Except([NodeCapabilities.OrderedStarts]);
-        node.Description.Capabilities.Add(older.Select(capability => capability.Name));
-        await CommitAsync(new StoreTransaction().Update(node));
-        ServesAssessments = false;
-        await UpAsync();
-        await ComposeAsync("stop");
-        Events.Clear();
-
-        await ComposeAsync(line);
-
-        Assert.Equal(["Start db", "Start app", "Start web"], Events);
-    }
-
     [Fact]
     public async Task StoppedServices_StartInOrder_AfterTheClientHasGone()
     {
@@ -231,23 +211,6 @@ public sealed class ComposeLifecycleTests : RunningProjectTest
         await DoAsync("service", "restart", "-t", "1", "shop_db");
 
         Assert.Equal(["Stop web", "Start web", "Restart db"], Events);
-    }
-
-    [Fact]
-    public async Task WithAnOlderManager_UpAndDownWork_AndStopIsRefused()
-    {
-        var node = World.Store.Current.Find<Node>("node1")!.Clone();
-        node.Role = NodeRole.Manager;
-        var older = NodeCapabilities.All.Except([NodeCapabilities.Lifecycle]);
-        node.Description.Capabilities.Add(older.Select(capability => capability.Name));
-        await CommitAsync(new StoreTransaction().Update(node));
-
-        await UpAsync();
-
-        Says("upgrade swarmd on n1; until then a task that exits is replaced", LastError);
-        Assert.Null(TaskOf("db").Project);
-        Says("cannot use restart in place", await ComposeFailsAsync("stop"));
-        Says("Removed service shop_db", await ComposeAsync("down"));
     }
 
     [Fact]

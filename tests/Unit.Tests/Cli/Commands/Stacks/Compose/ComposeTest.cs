@@ -53,16 +53,6 @@ public abstract class ComposeTest : CommandLineTest, IAsyncLifetime
         }
     }
 
-    /// <summary>Adds a manager of the release before admission, which leaves its rules to the client.</summary>
-    private protected Task AddOlderManagerAsync()
-    {
-        var description = new NodeDescription { Hostname = "older" };
-        description.Capabilities.AddRange(NodeCapabilities.All.Select(capability => capability.Name));
-        description.Capabilities.Remove(NodeCapabilities.Admission.Name);
-        var manager = new Node { Id = "older", Role = NodeRole.Manager, Spec = new(), Description = description };
-        return World.CommitAsync(new StoreTransaction().Create(manager));
-    }
-
     private protected string Services(string services, string rest = "") => Files.Write("compose.yaml", $"services: {{{services}}}\n{rest}");
 
     private protected Service Stored(string key) => World.Store.Current.FindByName<Service>($"shop_{key}")!;

@@ -41,20 +41,6 @@ public sealed class ScriptCommandTests : RunningProjectTest
     }
 
     [Fact]
-    public async Task Scale_DoesNotResumeAPausedUpdate_UnderAnOlderManager()
-    {
-        await AddOlderManagerAsync();
-        Services("web: {image: x, scale: 3}");
-        await DoAsync(Up);
-        var paused = new UpdateStatus { State = UpdateStatus.Types.UpdateState.Paused };
-        await CommitAsync(new StoreTransaction().Update(new Service(Stored("web")) { UpdateStatus = paused }));
-
-        Says("would resume its paused update", await ComposeFailsAsync("scale web=1"));
-
-        Assert.Equal(paused, Stored("web").UpdateStatus);
-    }
-
-    [Fact]
     public async Task Scale_DoesNotRetryAFailedMigration()
     {
         Services(Tests);

@@ -1,5 +1,5 @@
+using System.Diagnostics;
 using SwarmOrleans.Cli.Commands.Nodes;
-using SwarmOrleans.Utilities.Processes;
 
 namespace SwarmOrleans.Tests.Unit.CommandLine;
 
@@ -34,9 +34,8 @@ public sealed class NewerKernelTests : IDisposable
 
         var script = RootShell.Script("inspect.sh") + "newer_kernel \"$@\"";
         string[] arguments = ["-c", script, "sh", _boot.FullName, running, $"{bootTime.ToUnixTimeSeconds()}"];
-        var spec = new ProcessSpec("sh", arguments) { Pipes = Pipes.Output | Pipes.Error };
-        var result = await ChildProcess.RunAsync(spec, TestContext.Current.CancellationToken);
-        Assert.Equal("", result.Error);
-        return result.Output.Trim();
+        var result = await Process.RunAndCaptureTextAsync("sh", arguments, TestContext.Current.CancellationToken);
+        Assert.Equal("", result.StandardError);
+        return result.StandardOutput.Trim();
     }
 }

@@ -69,6 +69,48 @@ public sealed class ClusterUpgradeTests
     }
 
     [Fact]
+    public async Task ProblemThatOnlyTheNewVersionReports_StopsNothing()
+    {
+        using var swarm = await StartAsync(3);
+        var seenNow = new Problem { Id = "a", Kind = "of-a-later-version", Object = new() };
+        swarm.Problems = () => swarm.Events.Contains("m2 restarts") ? [seenNow] : [];
+
+        await swarm.UpgradeAsync("0.5.0");
+
+        Assert.All(swarm.Machines, machine => Assert.Equal("0.5.0", machine.Reported));
+    }
+
+    [Theory]
+    [InlineData("old manager", "m1: a running swarm cannot be upgraded .* on all managers and then on all workers")]
+    [InlineData("old worker", "m4: a running swarm cannot be upgraded .* stop swarmd there")]
+    [InlineData("macvlan", "m4: its overlay networks are still .* drain the node")]
+    [InlineData("restore", "volume data is being restored .*swarmctl volume cancel data")]
+    public async Task WhatTheNewVersionCannotContinue_IsRefused_BeforeAnyChange(string cause, string message)
+    {
+        using var swarm = await StartAsync(4);
+        swarm.Machines[0].IsTooOld = cause == "old manager";
+        swarm.Machines[3].IsTooOld = cause == "old worker";
+        swarm.Machines[3].Facts["macvlan"] = cause == "macvlan" ? "yes" : "";
+        swarm.Restores.Add(new VolumeRestore { Volume = "data", Progress = cause == "restore" ? null : new() });
+
+        await RefusesAsync(message, swarm.UpgradeAsync("0.5.0"));
+
+        Assert.Empty(swarm.Events);
+    }
+
+    [Fact]
+    public async Task OldWorkerThatIsDown_HoldsNothingUp()
+    {
+        using var swarm = await StartAsync(4);
+        swarm.Machines[3].IsTooOld = true;
+        swarm.Machines[3].IsUp = false;
+
+        await RefusesAsync(@"not upgraded:\s+m4: it last ran a swarmd older", swarm.UpgradeAsync("0.5.0"));
+
+        Assert.All(swarm.Managers, machine => Assert.Equal("0.5.0", machine.Reported));
+    }
+
+    [Fact]
     public async Task MissingManagerOrWrongKey_ChangesNothing()
     {
         using var swarm = await StartAsync(3);
