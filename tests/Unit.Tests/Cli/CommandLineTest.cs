@@ -4,6 +4,7 @@ using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Images;
 using SwarmOrleans.Control.Routes;
+using SwarmOrleans.Control.Secrets;
 using SwarmOrleans.Control.Stacks;
 using SwarmOrleans.Silo.ControlApi;
 using SwarmOrleans.Silo.Deploying;
@@ -88,6 +89,7 @@ public abstract class CommandLineTest : IAsyncDisposable
         [
             service, explainer, stacks, releases, ingress, Logs, Directories,
             new AssessmentService(World.Explanations), .. OtherServices,
+            new VariableService(new StoredVariables(World.Store, World.Time)), new AgentlessServices(),
         ];
         var command = SwarmctlCommand.Create(
             output,

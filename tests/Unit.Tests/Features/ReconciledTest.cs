@@ -4,6 +4,7 @@ using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Silo.Reconciling;
 using SwarmOrleans.Store;
 using SwarmOrleans.Store.Proposing;
+using SwarmOrleans.Testing;
 using SwarmOrleans.Tests.Unit.CommandLine;
 using SwarmOrleans.Tests.Unit.Control;
 
@@ -57,6 +58,11 @@ public abstract class ReconciledTest : CommandLineTest
             foreach (var service in World.Store.Current.All<Service>())
             {
                 Assert.NotEqual(0UL, (await new ServiceRunner(World.Store, _ids, World.Time).ReconcileAsync(service.Id, ControlWorld.Stop)).Version);
+            }
+
+            foreach (var pulled in World.Store.Current.All<SwarmTask>().Select(Pulls.Answered).OfType<SwarmTask>())
+            {
+                await World.CommitAsync(new StoreTransaction().Update(pulled));
             }
         }
     }

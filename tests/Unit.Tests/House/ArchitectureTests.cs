@@ -18,7 +18,7 @@ public sealed class ArchitectureTests
         ["GrainInterfaces"] = [],
         ["Csi"] = ["Contracts", "Utilities"],
         ["Restic"] = ["Contracts", "Utilities"],
-        ["Disks"] = ["Contracts"],
+        ["Disks"] = ["Contracts", "Utilities"],
         ["Control"] = ["Contracts", "Compose", "Disks", "Orchestration", "Store", "Security", "Utilities"],
         ["Silo"] =
         [

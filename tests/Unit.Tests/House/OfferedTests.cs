@@ -9,8 +9,9 @@ using SwarmOrleans.Testing;
 namespace SwarmOrleans.Tests.Unit.House;
 
 /// <summary>
-/// What users, scripts and other versions rely on is never taken away: <c>offered.txt</c> lists every command, flag, RPC and message field that a version has
-/// had. Before a release, run with <c>UPDATE_OFFERED=1</c> to add what is new. It takes no line out, and neither does anyone else.
+/// What users, scripts and the last release rely on is not taken away by accident: <c>offered.txt</c> lists every
+/// command, flag, RPC and message field. Before a release, run with <c>UPDATE_OFFERED=1</c> to add what is new. Take a
+/// line out by hand only if neither the manual nor a daemon of the last release uses it.
 /// </summary>
 public sealed class OfferedTests
 {

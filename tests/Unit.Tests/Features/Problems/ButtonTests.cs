@@ -280,7 +280,7 @@ public sealed class ButtonTests : RemedyTest
         var operatorToken = new CreateAccessTokenRequest { Name = "ana", Role = AccessRole.Operator };
         var (_, token) = await new AccessTokens(Store, ids, Swarm.Time).CreateAsync(operatorToken, Stop);
         using var planner = new ServicePlanner(Store, ids, Swarm.Time);
-        var manager = new LoopbackInvoker([.. Api(planner), new FakeProblems { Items = List.List() }]);
+        var manager = new LoopbackInvoker([new FakeProblems { Items = List.List() }, .. Api(planner)]);
         var options = new WebConsoleOptions(new IPEndPoint(IPAddress.Loopback, 0), null);
         await using var console = WebConsole.Build(
             options, Store, manager, () => null, TimeProvider.System, NullLoggerFactory.Instance);

@@ -226,6 +226,7 @@ public abstract class MonitoredTest : IManagerHealth
             new AccessService(new AccessTokens(Store, _ids, time)),
             new NotificationService(new ChannelWrites(Store, _ids), Machines, _ids, time),
             new LocalVolumeService(WithVolumes?.Catalog!, WithVolumes?.Operations!, null!, null!, null!),
+            new CommandLine.AgentlessServices(),
         ];
     }
 }

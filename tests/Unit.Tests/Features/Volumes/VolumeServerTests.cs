@@ -11,7 +11,8 @@ namespace SwarmOrleans.Tests.Unit.Agent.LocalVolumes;
 public sealed class VolumeServerTests : IAsyncLifetime
 {
     private readonly DirectoryEngine _engine = new();
-    private readonly RestoreCommand _restore = new() { Volume = "data", AsideName = "aside", OperationId = "first" };
+    private readonly RestoreCommand _restore =
+        new() { Volume = "data", AsideName = "aside", OperationId = "first", Force = true };
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 

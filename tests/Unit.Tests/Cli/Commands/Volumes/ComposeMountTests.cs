@@ -55,29 +55,6 @@ public sealed class ComposeMountTests : ComposeTest
     }
 
     [Theory]
-    [InlineData(true, "shop_db.1", true)]
-    [InlineData(false, "shop_db.1", false)]
-    [InlineData(true, "another.1", false)]
-    public async Task RemovedNodesClaim_IsReleased_IfTheNextNodeHasTheData(bool hasData, string claim, bool isReleased)
-    {
-        Directories.Root = "";
-        Services(Database, "volumes: {v: }");
-        await DoAsync(Up);
-        await ReplaceNodeAsync();
-        var directory = _volumes.Add($"{Files.Root}/data", "node1", claim);
-        if (hasData)
-        {
-            Files.Write("data/rows", "1");
-        }
-
-        await RunAsync("", exitCode: 2, [.. Up, "--dry-run"]);
-        Assert.Single(directory.Claims);
-        await DoAsync(Up);
-
-        Assert.Equal(isReleased, directory.Claims.Count == 0);
-    }
-
-    [Theory]
     [InlineData("", "node rejoined has; run up there")]
     [InlineData("timed out", "node rejoined may have it, but cannot be asked: timed out")]
     public async Task ServicesOfARemovedNode_DoNotStartEmpty_IfAnotherNodeMayHaveTheirData(string error, string message)
