@@ -105,13 +105,16 @@ internal sealed class ManagerVersionCheck(CallInvoker manager) : Interceptor
     }
 
     // Empty if the manager does not answer, or is locked. The call itself then tells the user what is wrong.
+    // Without a leader it is empty too: an upgraded manager cannot have stored its new version, and nothing can change.
     private async Task<List<Node>> ListManagersAsync(CallOptions options)
     {
         var request = new ListNodesRequest { Filters = new() { Roles = { NodeRole.Manager } } };
         var stale = options.WithHeaders(new Metadata { { StaleReadNotice.Header, "allowed" } });
         try
         {
-            return [.. (await new Contracts.Control.ControlClient(manager).ListNodesAsync(request, stale)).Nodes];
+            using var call = new Contracts.Control.ControlClient(manager).ListNodesAsync(request, stale);
+            var response = await call;
+            return call.GetTrailers().Get(StaleReadNotice.Header) is null ? [.. response.Nodes] : [];
         }
         catch (RpcException)
         {

@@ -14,7 +14,12 @@ namespace SwarmOrleans.Silo.Monitoring;
 
 /// <summary>The list of problems over gRPC.</summary>
 internal sealed class ProblemService(
-    ISwarmStore store, ProblemList list, ProblemMonitor monitor, RaftGroup group, ManagerOptions options)
+    ISwarmStore store,
+    ProblemList list,
+    ProblemMonitor monitor,
+    RaftGroup group,
+    GroupMonitor groupMonitor,
+    ManagerOptions options)
     : Problems.ProblemsBase
 {
     public const int MaxProblems = 1000;
@@ -64,6 +69,11 @@ internal sealed class ProblemService(
         var symptom = group.HasMoved
             ? ManagerProblems.Moved(address)
             : ManagerProblems.WithoutState(address, isJoining);
+        if (groupMonitor.TooOldManager is { } tooOld)
+        {
+            symptom = ManagerProblems.AwaitsUpgradeOf(tooOld);
+        }
+
         var starting = new ProblemList(options.TimeProvider);
         starting.Set(symptom.Kind, [symptom with { Since = group.StartedAt }]);
         return new ListProblemsResponse { Problems = { starting.List() } };

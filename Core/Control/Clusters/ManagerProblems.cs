@@ -62,6 +62,13 @@ public static class ManagerProblems
         };
     }
 
+    /// <summary>The problem of a manager that does not open its log while an old one still runs.</summary>
+    public static Symptom AwaitsUpgradeOf(string address) => Starting() with
+    {
+        Cause = $"this manager does not vote while the manager at {address} runs {OldVersions.Daemon}",
+        Candidates = [Remedy.Manual($"on the machine of {address}: {OldVersions.NodeRemedy}")],
+    };
+
     /// <summary>The problem of a manager whose Raft group knows it under another address.</summary>
     public static Symptom Moved(string address) => Starting() with
     {

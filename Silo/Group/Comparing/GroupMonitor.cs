@@ -23,6 +23,9 @@ internal sealed partial class GroupMonitor(
 
     public SplitTracker Splits { get; } = new(options.TimeProvider);
 
+    /// <summary>The address of a manager that answered the last survey, and is too old; null for none.</summary>
+    public string? TooOldManager => _tooOld;
+
     /// <summary>Runs until cancelled, once the log is open.</summary>
     /// <exception cref="ManagerRemovedException">This manager was removed.</exception>
     /// <exception cref="OutsideGroupException">It has no leader, and must rejoin.</exception>

@@ -11,13 +11,17 @@ internal sealed class LoopbackInvoker(params object[] services) : CallInvoker
     /// <summary>Runs before each call with one answer, with the method's name.</summary>
     public Func<string, Task> Before { get; init; } = _ => Task.CompletedTask;
 
+    /// <summary>Of each call with one answer.</summary>
+    public Metadata Trailers { get; init; } = [];
+
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
     {
         var (service, handler) = services.Select(s => (s, s.GetType().GetMethod(method.Name))).FirstOrDefault(s => s.Item2 is not null);
         _ = handler ?? throw new RpcException(new Status(StatusCode.Unimplemented, $"{method.Name} is unimplemented"));
         var answer = CallAsync(method.Name, () => (Task<TResponse>)handler!.Invoke(service, [Copy(request), ContextOf(method)])!);
-        return new AsyncUnaryCall<TResponse>(answer, Task.FromResult(new Metadata()), () => Status.DefaultSuccess, () => [], () => { });
+        return new AsyncUnaryCall<TResponse>(
+            answer, Task.FromResult(new Metadata()), () => Status.DefaultSuccess, () => Trailers, () => { });
     }
 
     public override TResponse BlockingUnaryCall<TRequest, TResponse>(Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>

@@ -52,7 +52,7 @@ public static class CheckSymptoms
         foreach (var (node, usual) in Outliers(all.FindAll(node => node.Version.Length > 0), node => node.Version))
         {
             var cause = $"swarmd has version {node.Version}, but {usual.Hostname} has {usual.Version}";
-            var remedy = Remedy.Manual("finish the upgrade: new features need the new version on all managers");
+            var remedy = Remedy.Manual("finish the upgrade, so that all nodes have the same version");
             yield return Advice(ProblemKinds.VersionMismatch, SubjectOf(node), cause, remedy);
         }
     }

@@ -10,6 +10,7 @@ namespace SwarmOrleans.Tests.Unit.CommandLine;
 public sealed class ManagerVersionCheckTests
 {
     private readonly OneManager _manager = new();
+    private readonly Metadata _trailers = [];
 
     [Fact]
     public async Task ManagerThatIsTooOld_GetsNoChange()
@@ -20,6 +21,17 @@ public sealed class ManagerVersionCheckTests
 
         Assert.Contains(OldVersions.SwarmRemedy, refusal.Message, StringComparison.Ordinal);
         Assert.Equal(0, _manager.Changes);
+    }
+
+    [Fact]
+    public async Task ManagerWithoutALeader_IsNotJudgedByItsStoredVersion()
+    {
+        _manager.Description.Capabilities.Clear();
+        _trailers.Add(StaleReadNotice.Header, "no leader");
+
+        await CreateAsync(hasTerminal: false);
+
+        Assert.Equal(1, _manager.Changes);
     }
 
     [Fact]
@@ -38,7 +50,7 @@ public sealed class ManagerVersionCheckTests
 
     private async Task CreateAsync(bool hasTerminal)
     {
-        var invoker = new LoopbackInvoker(_manager);
+        var invoker = new LoopbackInvoker(_manager) { Trailers = _trailers };
         var client = new Api.ControlClient(invoker.Intercept(new ManagerVersionCheck(invoker)));
         var spec = new ServiceSpec { Task = new() { Container = new() { Tty = hasTerminal } } };
         var options = new CallOptions(cancellationToken: TestContext.Current.CancellationToken);
