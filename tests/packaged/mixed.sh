@@ -12,7 +12,13 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 . "$root/tests/packaged/swarm.sh"
 . "$root/tests/packaged/counter.sh"
 
-signal_upgrade() { kill "-$1" "$(pgrep --ns "$(init_of "$user")" -ox swarmctl)"; }
+# nsenter stops when its child does, so it gets the signal too.
+signal_upgrade() { # SIGNAL
+  local command
+  command=$(pgrep --ns "$(init_of "$user")" -ox swarmctl)
+  kill "-$1" "$command" "$(ps -o ppid= -p "$command" | xargs)"
+}
+
 has_upgraded() { [ "$(grep -c ': runs ' "$lab/output")" -ge "$1" ]; }
 sleepers() { for host; do engine "$host" ps -q --filter name=sleeper; done; }
 has_sleepers() { [ "$(sleepers "${@:2}" | wc -l)" = "$1" ]; }
@@ -59,7 +65,8 @@ wait $upgrading || true
 cat "$lab/output"
 
 echo '== a repetition without the worker'
-is "it names the worker" "$({ upgrade new.deb || true; } | shown)" '*not upgraded:*m4*'
+# If the worker was lost during a manager's turn, the command has stopped, and has named this flag.
+is "it names the worker" "$({ upgrade new.deb --ignore-problem node-down || true; } | shown)" '*not upgraded:*m4*'
 is "all managers have the new version" "$(nodes_with new.deb)" 'm1 m2 m3'
 
 echo '== the worker returns'
