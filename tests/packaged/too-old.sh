@@ -26,7 +26,7 @@ echo '== refusals'
 is "cluster upgrade is refused" "$(refusal_of upgrade new.deb)" '*cannot be upgraded*systemctl stop swarmd*refused'
 is "it changes no machine" "$(diff <(echo "$installed") <(installations 0 1 2 3))" ''
 ctl context create old --use ssh://admin@m1
-is "status works" "$(refusal_of ctl status)" '*services*'
+is "status works" "$(refusal_of ctl status)" '*No problems found.'
 is "a change by the new client is refused" "$(refusal_of ctl service rm everywhere)" '*older than 0.6.0*refused'
 is "so is the package on a running node" "$(refusal_of install_on 3 ./new.deb)" '*systemctl stop swarmd*refused'
 is "that node keeps its version" "$(nodes_with old.deb)" 'm1 m2 m3 m4'
