@@ -2,6 +2,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Slots;
 using Order = SwarmOrleans.Contracts.UpdateConfig.Types.UpdateOrder;
+using UpdateState = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Orchestration.Nodes;
 
@@ -23,7 +24,8 @@ internal static class DrainStep
         _ = moving.RemoveWhere(k => config.Order != Order.StartFirst && OverlapStep.WaitsForCapacity(work, k));
         var updating = (work.Progress.Update?.Slots ?? []).Where(s => s is { SettledAt: null, Skipped: false });
         var busy = moving.Count + work.Moves.All.Count(m => !moving.Contains(SlotKey.Numbered(m.Slot)))
-            + updating.Count(s => !moving.Contains(SlotKey.Numbered(s.Slot_)));
+            + updating.Count(s => !moving.Contains(SlotKey.Numbered(s.Slot_)))
+            + CountPulling(work, slots);
         var minimum = new ReadyMinimum(work);
         var leaving = slots.Select(slot => DrainFacts.TaskToMove(work, slot.Key, config.Order == Order.StartFirst));
         foreach (var task in leaving.OfType<SwarmTask>().OrderBy(task => task.IsServing()))
@@ -50,6 +52,15 @@ internal static class DrainStep
         work.Progress.MovingSlots.Clear();
         work.Progress.MovingSlots.AddRange(moving.Select(k => k.Slot).Order());
         return hasMoved;
+    }
+
+    // An update has given these slots their turn, and stops their tasks as soon as the new image is pulled.
+    private static int CountPulling(Workspace work, List<SlotView> slots)
+    {
+        var isUpdating = work.Service.UpdateStatus?.State is UpdateState.Updating or UpdateState.RollbackStarted;
+        return isUpdating ? slots.Count(slot => Array.Exists(work.InSlot(slot.Key), IsPulling)) : 0;
+
+        static bool IsPulling(SwarmTask task) => task.Prefetch is not null && task.IsWanted() && task.IsServing();
     }
 
     private static HashSet<SlotKey> Moving(Workspace work, HashSet<SlotKey> present) =>
