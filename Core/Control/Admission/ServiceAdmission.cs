@@ -42,7 +42,6 @@ internal static class ServiceAdmission
         VariableRules.RequireValues,
         VariableRules.RequireStoredValues,
         SpecRules.RequireSupport,
-        LevelRules.RequireManagers,
         LevelRules.RequireDataNodes,
         DependencyRule.Apply,
         MountRule.Apply,

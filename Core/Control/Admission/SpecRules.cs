@@ -1,4 +1,5 @@
 using SwarmOrleans.Control.Networks;
+using SwarmOrleans.Control.Nodes;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Proposals;
 using SwarmOrleans.Control.Routes;
@@ -11,6 +12,7 @@ internal static class SpecRules
 {
     public static void RequireSupport(Proposal proposal, Admitted admitted)
     {
+        LevelRules.RequireManagers(proposal, admitted);
         foreach (var (stored, next) in proposal.Written)
         {
             ProposalChecks.Check(

@@ -12,7 +12,7 @@ public sealed class StopTimeoutTests : ReconciledTest
     {
         await ServiceAsync("create --name db --image old");
         await ReportAsync("db", TaskState.Running);
-        await DoAsync("service", "update", "db", "--image", "new");
+        await DoAsync("service", "update", "db", "--env-add", "A=1");
         var slow = new FailingStore(World.Store, (_, commit) =>
         {
             World.Time.Advance(TimeSpan.FromMinutes(2));
