@@ -218,8 +218,8 @@ internal sealed partial class GroupMonitor(
     private partial void LogMoved(string address, string members);
 
     [LoggerMessage(5023, LogLevel.Error,
-        "the manager at {Address} runs " + OldVersions.Daemon + ", which cannot be in one swarm with this version; "
-        + OldVersions.NodeRemedy)]
+        "the manager at {Address} runs a swarmd older than 0.6.0, which cannot be in one swarm with this version; "
+        + "stop swarmd there, install the current package, and start swarmd again")]
     private partial void LogTooOld(string address);
 
     [LoggerMessage(5034, LogLevel.Information,
