@@ -63,7 +63,7 @@ else
   git clone -q "file://$PWD" "$work/new"
   [ $# -eq 1 ] || (cd "$work/new" && ./package "$platform" > /dev/null)
   new=$(realpath "${1:-$(ls "$work"/new/artifacts/packages/*.deb)}")
-  old=/work/main/artifacts/releases/81d2715/artifacts/packages/swarmorleans_0.6.0_amd64.deb
+  old=$(tests/build-release.sh 81d2715 package)
 fi
 
 say 'two new Debian machines'

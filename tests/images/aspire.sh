@@ -31,7 +31,7 @@ upgrade() {
   swarm grant add 'guestbook-*' --host '*.guestbook.internal' --host '*.staging.guestbook.internal'
   swarm login create ci --stack 'guestbook-*' -d "$lab/ci" > /dev/null
   ctl context create ci --use --login "$lab/ci" "$(address 0)" > /dev/null
-  new_machine unchanged ""
+  new_machine unchanged "$old"
   is "a deployer deploys it again" "$(status_of aspire deploy)" "*Would change*password exists*status 0"
   is "the data is kept" "$(web 2)" "*<li>Ada</li>*"
   is "so are the password and the server" "$(password) $(tasks postgres)" "$before $database"

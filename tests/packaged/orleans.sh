@@ -52,7 +52,7 @@ add_sites() {
 upgrade() {
   local old redis before
   pack_last_release
-  new_machine old "" "-old"
+  new_machine old "$old" "$version-old"
   add_sites
   deploys "the last release deploys"
   log_in own own
