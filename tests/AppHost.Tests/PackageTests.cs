@@ -27,7 +27,8 @@ public sealed class PackageTests : IDisposable
         Copy(Path.Combine(repository, "tests", "AppHost.Tests", "Sample"), sample);
         var project = Path.Combine(sample, "AppHost.csproj");
         var text = await File.ReadAllTextAsync(project, cancellationToken);
-        await File.WriteAllTextAsync(project, text.Replace("Version=\"0.7.0\"", $"Version=\"{_version}\"", StringComparison.Ordinal), cancellationToken);
+        var changed = text.Replace("Version=\"0.7.0\"", $"Version=\"{_version}\"", StringComparison.Ordinal);
+        await File.WriteAllTextAsync(project, changed, cancellationToken);
         await File.WriteAllTextAsync(
             Path.Combine(sample, "nuget.config"),
             $"<configuration><packageSources><add key=\"swarm\" value=\"{packages}\" /></packageSources></configuration>",
