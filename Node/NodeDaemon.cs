@@ -6,6 +6,7 @@ using SwarmOrleans.Agent.History;
 using SwarmOrleans.Agent.Monitoring;
 using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Agent.Nodes;
+using SwarmOrleans.Agent.Releases;
 using SwarmOrleans.Agent.Routes;
 using SwarmOrleans.Agent.Secrets;
 using SwarmOrleans.Agent.Sessions;
@@ -382,6 +383,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             {
                 [ProxyProtocol.StatusStream] = ingress.ServeStatusAsync,
                 [StreamNames.Requests] = ingress.ServeRequestsAsync,
+                [StreamNames.PageTest] = new PageTestRelay(state.Path).ServeAsync,
                 [AccessLogFormat.Stream] = new AccessLogServer(state.Path).ServeAsync,
                 [DirectoryProbe.Protocol] = docker.ServeDirectoryProbeAsync,
                 [SeedChecksums.Protocol] = docker.ServeSeededVolumeAsync,

@@ -286,6 +286,7 @@ public sealed partial class IngressAgent : IAsyncDisposable
         File.Delete(ProxyProtocol.PidFileIn(_directory));
         File.Delete(ProxyProtocol.SocketIn(_directory));
         File.Delete(ProxyProtocol.HandoverSocketIn(_directory));
+        File.Delete(ProxyProtocol.TestSocketIn(_directory));
         if (_config.IsReceived && _config.Settings is null)
         {
             // No proxy is left to clear it when the log is turned off.

@@ -4,6 +4,7 @@ using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Agent.Exec;
 using SwarmOrleans.Agent.Lifecycle;
 using SwarmOrleans.Agent.Monitoring;
+using SwarmOrleans.Agent.Releases;
 using SwarmOrleans.Agent.Secrets;
 using SwarmOrleans.Agent.Tasks;
 using SwarmOrleans.Agent.Volumes;
@@ -90,6 +91,8 @@ public sealed partial class SwarmAgent(AgentOptions options)
                 .FindSourcesAsync(worker.ServiceTasks(), id, options.TimeProvider, stop),
         };
         options.StreamHandlers[StreamNames.LiveTask] = inspections.ServeAsync;
+        options.StreamHandlers[StreamNames.BackendProbe] =
+            new BackendProbe(worker.ControllerOf, options.TimeProvider).ServeAsync;
         if (!options.DisablesExec)
         {
             options.StreamHandlers[ExecSession.Protocol] = (stream, stop) =>

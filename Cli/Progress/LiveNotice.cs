@@ -29,8 +29,7 @@ internal sealed class LiveNotice(Func<Service, CancellationToken, Task<List<stri
             return null;
         }
 
-        var isVisited = service is { Spec.Routes.Count: > 0, RequestVerdict: not { IsInMaintenance: true } };
-        var urls = isVisited ? await findUrls(service, cancellationToken) : [];
+        var urls = service.Spec.Routes.Count > 0 ? await findUrls(service, cancellationToken) : [];
         var state = urls.Count > 0
             ? $"is live: requests to {string.Join(", ", urls)} go to the new version"
             : "runs the new version";

@@ -29,7 +29,8 @@ internal sealed class ReleaseWatch(Release release, Func<CancellationToken, Task
         .Select(entry => new ServiceFailure(entry.Name, entry.Reason, Task: null) { TaskId = entry.FailedTaskId });
 
     public static bool HasFailed(ReleasedService entry) =>
-        entry.Outcome is ReleaseOutcome.Failed or ReleaseOutcome.RolledBack || IsRollingBack(entry);
+        entry.Outcome == ReleaseOutcome.Failed
+        || (!entry.FollowsRollback && (entry.Outcome == ReleaseOutcome.RolledBack || IsRollingBack(entry)));
 
     public static bool IsRollingBack(ReleasedService entry) =>
         entry is { Outcome: ReleaseOutcome.Running, Reason.Length: > 0 };
@@ -51,6 +52,7 @@ internal sealed class ReleaseWatch(Release release, Func<CancellationToken, Task
         return entry.Outcome switch
         {
             _ when IsRollingBack(entry) => status.With(Outcome.None, $"rolling back: {entry.Reason}"),
+            ReleaseOutcome.RolledBack when entry.FollowsRollback => status.With(Outcome.Done, "it was rolled back"),
             ReleaseOutcome.RolledBack => status.With(failure, $"the service was rolled back: {entry.Reason}"),
             ReleaseOutcome.Failed => status.With(failure, entry.Reason),
 

@@ -20,7 +20,7 @@ internal static class DiversionRule
         var working = new SitePages(earlier.Where(group => !UsualWaits.Cover(waits, group))).Working
             .Select(page => page.Path)
             .ToHashSet();
-        var site = new SitePages(own.Where(group => working.Contains(group.Path)));
+        var site = new SitePages(WorseAnswers.MarkIn(own.FindAll(group => working.Contains(group.Path)), earlier));
         if (site.Count == 0)
         {
             // The earlier version may have had no visitor at this proxy. Its answers will tell.

@@ -17,7 +17,9 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
 
     private readonly Lazy<HttpMessageInvoker> _client = new(() => CreateClient(spec.IsOverlay, time));
     private readonly ConcurrentDictionary<int, ConnectionPool> _pools = new(concurrencyLevel: 1, capacity: 1);
+    private readonly CancellationTokenSource _expiry = new(Timeout.InfiniteTimeSpan, time);
     private volatile CancellationTokenSource _abandonment = new();
+    private bool _isExpiring;
     private long _failedAt;
 
     // The route table holds one reference, and each request in flight another.
@@ -45,6 +47,9 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
     /// <summary>Cancelled when its node is suspected, and its service has a backend elsewhere.</summary>
     public CancellationToken Abandoned => _abandonment.Token;
 
+    /// <summary>Cancelled when its task has been a standby for the grace period.</summary>
+    public CancellationToken Expired => _expiry.Token;
+
     public static string TokenOf(string id) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)), 0, 12);
 
     /// <summary>False if the task's version lacks the route.</summary>
@@ -60,6 +65,16 @@ internal sealed class Backend(string taskId, ProxyBackend spec, TimeProvider tim
         _pools.GetOrAdd(PortFor(route), static (port, backend) => backend.CreatePool(port), this);
 
     public void MarkFailing() => _failedAt = time.GetTimestamp();
+
+    /// <summary>Starts the grace period, once, or cancels it for null. For one caller at a time.</summary>
+    public void ExpireAfter(TimeSpan? grace)
+    {
+        if (_isExpiring != grace.HasValue)
+        {
+            _isExpiring = grace.HasValue;
+            _expiry.CancelAfter(grace ?? Timeout.InfiniteTimeSpan);
+        }
+    }
 
     /// <summary>For one caller at a time.</summary>
     public void SetAbandoned(bool isAbandoned)

@@ -77,13 +77,20 @@ internal sealed class Exchange(HttpContext context, ulong id, ProxyState state, 
     /// <summary>The current attempt only fetches such a file, so a sticky client stays where it is.</summary>
     public bool IsAtOtherVersion { get; set; }
 
+    /// <summary>Ends a WebSocket or stream when the grace period of its replaced task has passed.</summary>
+    public CancellationTokenRegistration Expiry { get; private set; }
+
     /// <summary>The client has more of its request to send.</summary>
     public bool HasUnreadBody => HasBody && !_isBodyRead;
 
     /// <summary>The task has sent more than a head that announces a body.</summary>
     public void NoteAnswer() => Tracked?.Answer();
 
-    public void MarkBodyRead() => _isBodyRead = true;
+    public void MarkBodyRead()
+    {
+        _isBodyRead = true;
+        Tracked?.EndUpload();
+    }
 
     /// <summary>Counts the task's response, and adds the proxy's headers to it.</summary>
     public void AcceptResponse(int status)
@@ -97,6 +104,11 @@ internal sealed class Exchange(HttpContext context, ulong id, ProxyState state, 
         if (mayStayQuiet)
         {
             NoteAnswer();
+        }
+
+        if (mayStayQuiet || GrpcAttempt.IsGrpc(context.Request))
+        {
+            Expiry = Backend!.Expired.UnsafeRegister(static state => ((HttpContext)state!).Abort(), context);
         }
 
         Count(status, outcome);

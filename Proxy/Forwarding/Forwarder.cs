@@ -37,7 +37,7 @@ internal sealed class Forwarder(IHttpForwarder yarp, TimeProvider time)
             using var tracked = route.Recent.Begin(key, backend);
             exchange.Tracked = tracked;
             var failure = await AttemptAsync(exchange, backend, mayReuse: !wasSent);
-            var isTaskError = tracked.End(failure, exchange is { Upload: not null, HasUnreadBody: true });
+            var isTaskError = tracked.End(failure);
             if (destination == Destination.New && exchange.IsAnswered && !tracked.HasFailed)
             {
                 route.Diversion.NoteAnswer();

@@ -30,20 +30,8 @@ internal static class ForwardingHeaders
     /// <summary>Calls <paramref name="add"/> with the name and value of each.</summary>
     public static void Add<T>(Exchange exchange, T headers, Action<T, string, string> add)
     {
-        var client = exchange.Client;
         var received = exchange.Context.Request.Headers;
-        var host = received.Host.ToString();
-        var port = new HostString(host).Port?.ToString(CultureInfo.InvariantCulture);
-        add(headers, ClientInfo.ForHeader, client.ForwardedFor);
-        add(headers, ClientInfo.ProtoHeader, client.IsHttps ? "https" : "http");
-        add(headers, "X-Forwarded-Host", host);
-        add(headers, "X-Forwarded-Port", port ?? (client.IsHttps ? "443" : "80"));
-        add(headers, "X-Real-IP", client.Address.ToString());
-        if (exchange.StrippedPrefix.Length > 0)
-        {
-            add(headers, "X-Forwarded-Prefix", exchange.StrippedPrefix);
-        }
-
+        Add(exchange.Client, received.Host.ToString(), exchange.StrippedPrefix, headers, add);
         if (!received.ContainsKey(Exchange.IdHeader))
         {
             add(headers, Exchange.IdHeader, exchange.IdText);
@@ -55,6 +43,21 @@ internal static class ForwardingHeaders
             {
                 add(headers, name, value);
             }
+        }
+    }
+
+    /// <summary>Adds those that describe the client and the URL that it has asked for.</summary>
+    public static void Add<T>(ClientInfo client, string host, string prefix, T headers, Action<T, string, string> add)
+    {
+        var port = new HostString(host).Port?.ToString(CultureInfo.InvariantCulture);
+        add(headers, ClientInfo.ForHeader, client.ForwardedFor);
+        add(headers, ClientInfo.ProtoHeader, client.IsHttps ? "https" : "http");
+        add(headers, "X-Forwarded-Host", host);
+        add(headers, "X-Forwarded-Port", port ?? (client.IsHttps ? "443" : "80"));
+        add(headers, "X-Real-IP", client.Address.ToString());
+        if (prefix.Length > 0)
+        {
+            add(headers, "X-Forwarded-Prefix", prefix);
         }
     }
 }

@@ -45,6 +45,7 @@ internal sealed class RequestHandler(
         }
         finally
         {
+            await exchange.Expiry.DisposeAsync();
             Log(exchange);
             await (exchange.Upload?.EndAsync() ?? Task.CompletedTask);
             lines?.ExpectRequest();

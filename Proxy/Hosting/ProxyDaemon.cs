@@ -94,8 +94,10 @@ public sealed class ProxyDaemon
         _accessLog = accessLog;
         _state.AccessLog = accessLog;
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => _server?.Hurry());
+        var tests = new PageTestServer(new PageTester(_state.Routes, _time));
+        var testing = tests.ServeAsync(Listen(ProxyProtocol.TestSocketIn(_directory)));
         var serving = ServeAgentsAsync(Listen(ProxyProtocol.SocketIn(_directory)));
-        await WaitForStopAsync().UnlessAsync(serving);
+        await WaitForStopAsync().UnlessAsync(Task.WhenAny(serving, testing).Unwrap());
         await (_server?.StopAsync() ?? Task.CompletedTask);
     }
 

@@ -159,6 +159,7 @@ internal sealed class Http1Attempt(
         RequestHead.Write(buffer, exchange, upgrade);
         if (exchange.HasBody && upgrade is null)
         {
+            exchange.Tracked?.BeginUpload();
             exchange.Upload = new Upload(exchange, connection, time);
             exchange.Upload.Start(buffer);
             return;

@@ -67,7 +67,7 @@ internal sealed class PathHistory(RequestKey first)
     {
         foreach (var (version, groups) in _versions)
         {
-            if (versions.Contains(version) && groups.Exists(group => group.IsError))
+            if (versions.Contains(version) && groups.Exists(group => group.MayBeWorse))
             {
                 return true;
             }
@@ -167,8 +167,8 @@ internal sealed class PathHistory(RequestKey first)
 
         public bool IsGatewayError { get; set; }
 
-        public bool IsAnswer => Outcome is Outcome.Answered or Outcome.AnsweredLate or Outcome.Redirected;
+        public bool IsAnswer => Outcome.IsAnswer();
 
-        public bool IsError => Outcome is Outcome.Failed or Outcome.Unavailable or Outcome.Unanswered;
+        public bool MayBeWorse => WorseAnswers.IsWorse(Outcome.Answered, Outcome, Kind == Kind.HomePage);
     }
 }

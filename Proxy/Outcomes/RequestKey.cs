@@ -26,9 +26,12 @@ internal readonly record struct RequestKey(ulong Path, ulong Url, ulong PathOnAn
     public static RequestKey Of(Exchange exchange)
     {
         var route = exchange.Route!;
-        var key = Of(exchange.Context.Request.Method, route.Spec.Host, exchange.Target);
-        var isChecked = key.Kind == Kind.Other && route.Service.IsHealthPath(exchange.ForwardedTarget);
-        return isChecked ? key with { Kind = Kind.HealthUrl } : key;
+        var method = exchange.Context.Request.Method;
+        var key = Of(method, route.Spec.Host, exchange.Target);
+        var isCheck = key.Kind == Kind.Other && route.Service.IsHealthRequest(method, exchange.ForwardedTarget);
+
+        // Requests for the same path with another query stay a page.
+        return isCheck ? key with { Kind = Kind.HealthUrl, Path = key.Url, Siblings = 0 } : key;
     }
 
     public static RequestKey Of(string method, string host, string target)

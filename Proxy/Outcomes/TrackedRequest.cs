@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using SwarmOrleans.Contracts;
 using Outcome = SwarmOrleans.Contracts.RequestGroup.Types.Outcome;
 
 namespace SwarmOrleans.Proxy;
@@ -11,7 +12,8 @@ internal sealed class TrackedRequest(RecentRequests recent, RequestKey key, Back
     private static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan UnansweredAfter = TimeSpan.FromSeconds(5);
 
-    private readonly TimeSpan _start = recent.Now;
+    private TimeSpan _start = recent.Now;
+    private volatile bool _isUploading;
     private Outcome? _recorded;
 
     public RequestKey Key => key;
@@ -24,12 +26,23 @@ internal sealed class TrackedRequest(RecentRequests recent, RequestKey key, Back
     /// <summary>What the response's headers make of it; null if its status decides.</summary>
     public Outcome? ResponseOutcome { get; set; }
 
-    public bool HasFailed => _recorded is Outcome.Failed or Outcome.Unavailable or Outcome.Unanswered;
+    /// <summary>Its outcome may be worse than that of the version before.</summary>
+    public bool HasFailed =>
+        _recorded is { } outcome && WorseAnswers.IsWorse(Outcome.Answered, outcome, isHome: true);
 
-    public TimeSpan Elapsed => recent.Now - _start;
+    /// <summary>How long the client has waited since it has sent its whole request.</summary>
+    public TimeSpan Elapsed => _isUploading ? TimeSpan.Zero : recent.Now - _start;
 
     /// <summary>How it stands while it has no answer.</summary>
     public Outcome InFlight => Elapsed >= UnansweredAfter ? Outcome.Unanswered : Outcome.Pending;
+
+    public void BeginUpload() => _isUploading = true;
+
+    public void EndUpload()
+    {
+        _start = recent.Now;
+        _isUploading = false;
+    }
 
     /// <summary>Records the response, once.</summary>
     public void Answer()
@@ -41,19 +54,13 @@ internal sealed class TrackedRequest(RecentRequests recent, RequestKey key, Back
 
         var isLate = Elapsed >= LateAfter;
         var byHeaders = isLate && ResponseOutcome == Outcome.Redirected ? null : ResponseOutcome;
-        Record(byHeaders ?? Status switch
-        {
-            >= StatusCodes.Status502BadGateway and <= StatusCodes.Status504GatewayTimeout => Outcome.Unavailable,
-            >= StatusCodes.Status500InternalServerError => Outcome.Failed,
-            >= StatusCodes.Status400BadRequest => Outcome.Refused,
-            _ => isLate ? Outcome.AnsweredLate : Outcome.Answered,
-        });
+        var byStatus = WorseAnswers.OutcomeOf(Status);
+        Record(byHeaders ?? (isLate && byStatus == Outcome.Answered ? Outcome.AnsweredLate : byStatus));
     }
 
     /// <summary>True if the task has failed the request, and its status does not show that.</summary>
     /// <param name="failure">Null if the client has the whole response.</param>
-    /// <param name="hasUnreadBody">The task may have been waiting for the client.</param>
-    public bool End(Failure? failure, bool hasUnreadBody)
+    public bool End(Failure? failure)
     {
         if (failure == Failure.NotFound)
         {
@@ -68,7 +75,7 @@ internal sealed class TrackedRequest(RecentRequests recent, RequestKey key, Back
 
         if (failure == Failure.ClientLeft)
         {
-            if (_recorded is not null || hasUnreadBody || Elapsed < AbandonedAfter)
+            if (_recorded is not null || Elapsed < AbandonedAfter)
             {
                 return false;
             }

@@ -8,14 +8,16 @@ internal sealed class BackendGroups
     public BackendGroups(IReadOnlyCollection<Backend> backends, uint canaryPercent)
     {
         var byRole = backends.ToLookup(backend => backend.Spec.Role);
-        var serving = backends.Where(backend => backend.Spec.Role is not (Role.Standby or Role.Failed))
+        var trusted = backends.Where(backend => backend.Spec.Role is not (Role.Untested or Role.Failed)).ToList();
+        var serving = trusted.Where(backend => backend.Spec.Role != Role.Standby)
             .ToLookup(backend => canaryPercent > 0 && backend.Spec.CanaryId != 0);
-        var usable = backends.Except(byRole[Role.Failed]).ToLookup(backend => backend.Spec.IsOutdated);
+        var usable = trusted.ToLookup(backend => backend.Spec.IsOutdated);
         Stable = [.. serving[false]];
         Canaries = [.. serving[true]];
         CanaryPercent = canaryPercent;
         New = [.. byRole[Role.Ordinary]];
         Earlier = [.. byRole[Role.Earlier], .. byRole[Role.Standby]];
+        Untested = [.. byRole[Role.Untested]];
         Failed = [.. byRole[Role.Failed]];
         Current = [.. usable[false]];
         Outdated = [.. usable[true]];
@@ -34,6 +36,8 @@ internal sealed class BackendGroups
 
     /// <summary>The backends that visitors are diverted to.</summary>
     public Backend[] Earlier { get; }
+
+    public Backend[] Untested { get; }
 
     public Backend[] Failed { get; }
 

@@ -35,6 +35,7 @@ internal sealed class LoadBalancer
         return (isCanary ? null : Next(groups.Stable, ref _stableTurn, tried, route))
             ?? Next(groups.Canaries, ref _canaryTurn, tried, route)
             ?? Next(groups.Earlier, ref _otherTurn, tried, route)
+            ?? Next(groups.Untested, ref _otherTurn, tried, route)
             ?? Next(groups.Failed, ref _otherTurn, tried, route);
     }
 

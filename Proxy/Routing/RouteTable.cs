@@ -66,6 +66,7 @@ internal sealed class RouteTable(TimeProvider time)
         Publish(changed, hosts);
         closed.ForEach(b => b.Release());
         _draining.AddRange(closed.Where(b => !b.IsClosed));
+        ExpireReplaced();
 
         Entry Change(string serviceId)
         {
@@ -96,6 +97,23 @@ internal sealed class RouteTable(TimeProvider time)
     /// <summary>What the versions of a service have lately made of their requests.</summary>
     public List<RequestGroup> RecentRequestsOf(string serviceId) =>
         _services.GetValueOrDefault(serviceId)?.Recent.Report() ?? [];
+
+    // A task's connections belong to the backend that it was before it became a standby.
+    private void ExpireReplaced()
+    {
+        foreach (var former in _draining)
+        {
+            if (_backends.GetValueOrDefault(former.TaskId)?.Spec is not { } current)
+            {
+                continue;
+            }
+
+            if (current.GracePeriod is not null || current.Role != ProxyBackend.Types.Role.Standby)
+            {
+                former.ExpireAfter(current.GracePeriod?.ToTimeSpan());
+            }
+        }
+    }
 
     private void SetRoutes(ProxyItem item, Entry entry, Dictionary<string, List<Route>> hosts)
     {

@@ -39,7 +39,7 @@ internal sealed class RoutedService
     /// <summary>By the secret's name.</summary>
     public Dictionary<string, PasswordTable> Passwords { get; } = [];
 
-    /// <summary>Whether one of its own checks requests the path of this target.</summary>
-    public bool IsHealthPath(string target) =>
-        Spec.HealthPaths.Count > 0 && Spec.HealthPaths.Contains(target.Split('?', 2)[0]);
+    /// <summary>Whether one of its own checks sends this method and target.</summary>
+    public bool IsHealthRequest(string method, string target) =>
+        Spec.HealthRequests.Count > 0 && Spec.HealthRequests.Contains($"{method} {target}");
 }

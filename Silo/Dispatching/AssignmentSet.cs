@@ -94,6 +94,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
         || !sent.Networks.Equals(task.Networks)
         || !sent.RoutedPorts.Equals(task.RoutedPorts)
         || !Equals(sent.Readiness, task.Readiness)
+        || sent.IsStandby != task.IsStandby
         || !sent.Volumes.Equals(task.Volumes)
         || !sent.AssignedGenericResources.Equals(task.AssignedGenericResources);
 

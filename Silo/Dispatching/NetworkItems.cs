@@ -123,6 +123,9 @@ internal static class NetworkItems
         return item;
     }
 
+    private static bool IsOnlyForProxies(SwarmTask task) =>
+        (task.IsStandby || task.AwaitsTest) && task.DesiredState == TaskState.Running && task.IsServing();
+
     // Servers that form a cluster must reach each other, and some themselves, before any is healthy (NET-14).
     private static bool IsFallback(SwarmTask task)
     {
@@ -164,8 +167,8 @@ internal static class NetworkItems
             Id = task.Id,
             ServiceId = task.ServiceId,
             NodeId = task.NodeId,
-            IsOpen = task.IsServing() && task.IsWanted() && !task.DrainsForCommand(),
-            IsStandby = task is { IsStandby: true, DesiredState: TaskState.Running } && task.IsServing(),
+            IsOpen = task.IsServing() && task.IsWanted() && !task.DrainsForCommand() && !task.AwaitsTest,
+            IsStandby = IsOnlyForProxies(task),
             IsLost = MayServeWhileLost(task, view),
             IsStopping = task.DesiredState > TaskState.Complete,
             Starts = task.Lifecycle()?.Starts ?? 0,

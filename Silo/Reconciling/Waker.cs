@@ -172,7 +172,8 @@ public sealed partial class Waker(
     // Messages, exit codes and explanations change no decision; while a service waits for nodes they change by the thousand.
     private static bool IsForService(SwarmTask? old, SwarmTask? now) =>
         (now ?? old)!.ServiceId.Length > 0
-        && (old is null || now is null || Stage(old) != Stage(now) || old.DesiredState != now.DesiredState || old.NodeId != now.NodeId
+        && (old is null || now is null || Stage(old) != Stage(now) || old.DesiredState != now.DesiredState
+            || old.AwaitsTest != now.AwaitsTest || old.NodeId != now.NodeId
             || old.Lost != now.Lost
             || !Same(old.Lifecycle(), now.Lifecycle())
             || !Same(old.Status?.Container?.ImageVolumes, now.Status?.Container?.ImageVolumes)

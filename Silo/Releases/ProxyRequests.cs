@@ -28,6 +28,7 @@ internal sealed class ProxyRequests(INodeStreams streams, TimeProvider time)
     public async Task<ReportedRequests> CollectAsync(
         StoreView view, string serviceId, CancellationToken cancellationToken)
     {
+        var now = time.GetUtcNow();
         var nodes = view.All<Node>().Where(node => !TaskFacts.IsDown(node)
             && ProxyItems.IsProxyNode(view.IngressConfig, node));
         var options = new ParallelOptions
@@ -44,7 +45,7 @@ internal sealed class ProxyRequests(INodeStreams streams, TimeProvider time)
             replies.Enqueue(reply);
         });
         var groups = replies.SelectMany(reply => reply ?? []).Where(IsValid);
-        return new ReportedRequests([.. groups], IsComplete: !replies.Contains(null));
+        return new ReportedRequests([.. groups], now, IsComplete: !replies.Contains(null));
     }
 
     private static bool IsValid(RequestGroup group) =>

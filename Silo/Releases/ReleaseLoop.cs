@@ -81,7 +81,7 @@ public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider t
         var isCrashCheckDue = _crashesSeenAt is not { } seenAt || time.GetElapsedTime(seenAt) >= CrashInterval;
         if (isCrashCheckDue || running.Count == 0)
         {
-            var recent = view.All<Release>().Where(release => LateCrashes.AreWatched(release, now)).ToList();
+            var recent = view.All<Release>().Where(release => LateFailures.AreWatched(release, now)).ToList();
             decided.AddRange(recent.Select(release => ReleaseDecisions.AfterSuccess(view, release, ids, now)));
             _crashesSeenAt = time.GetTimestamp();
             _watchesCrashes = recent.Count > 0;
@@ -91,7 +91,7 @@ public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider t
         return
         [
             .. amended.Select(specs => new StoreTransaction().Update(specs)),
-            .. decided.OfType<Release>().Select(next => new StoreTransaction().Update(next)),
+            .. decided.OfType<Release>().Select(next => ReleaseDecisions.Store(view, next)),
         ];
     }
 }

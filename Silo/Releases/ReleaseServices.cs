@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using SwarmOrleans.Control.Admission;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Stacks;
 using SwarmOrleans.Silo.Features;
 using SwarmOrleans.Silo.Streams;
@@ -11,10 +12,15 @@ internal static class ReleaseServices
 {
     public static void AddReleases(this IServiceCollection services)
     {
-        services.AddSingleton(s => new StackReleases(s.Store(), s.Ids(), s.Time(), SupportedFeatures.Require));
+        services.AddSingleton<ITaskProbes>(s => new TaskProbes(s.Store(), s.Get<INodeStreams>(), s.Time()));
+        services.AddSingleton(s => new StackReleases(s.Store(), s.Ids(), s.Time(), SupportedFeatures.Require)
+        {
+            Probes = s.Get<ITaskProbes>(),
+        });
         services.AddRpc<ReleaseService>();
         services.AddLeaderLoop((store, s) => new ReleaseLoop(store, s.Ids(), s.Time()));
-        services.AddLeaderLoop((store, s) => new RequestVerdictLoop(store, Collector(s), s.Ids(), s.Time()));
+        services.AddLeaderLoop((store, s) =>
+            new RequestVerdictLoop(store, Collector(s), s.Get<ITaskProbes>(), s.Ids(), s.Time()));
     }
 
     private static CollectRequests Collector(IServiceProvider services) =>

@@ -1,107 +1,104 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Orchestration.Objects;
+using SwarmOrleans.Orchestration.Releases;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Releasing;
 
-/// <summary>Stores the verdicts on the requests of released services. It sleeps while none is watched.</summary>
-public sealed class RequestVerdictLoop(ISwarmStore store, CollectRequests collect, IIdSource ids, TimeProvider time)
-    : ILeaderLoop
+/// <summary>Tests released services, and stores their verdicts. It sleeps while none is watched.</summary>
+public sealed class RequestVerdictLoop(
+    ISwarmStore store, CollectRequests collect, ITaskProbes probes, IIdSource ids, TimeProvider time) : ILeaderLoop
 {
-    private const int Parallelism = 8;
+    // With many services, the loop takes a fifth of a core at most.
+    private const int PausePerWork = 4;
 
-    private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RecoveryInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DecidedInterval = TimeSpan.FromSeconds(5);
 
-    // Agents need this long to find a new manager. The wait for a node also ends when it is DOWN.
-    private static readonly TimeSpan ProxyTimeout = TimeSpan.FromSeconds(30);
+    private readonly AsyncSignal _changed = new();
 
-    private Dictionary<string, Watch> _watches = [];
+    // Answers are valid for one version of a service in one release.
+    private Dictionary<(string ServiceId, ulong SpecVersion, string? ReleaseId), SiteWatch> _watches = [];
+    private volatile bool _awaitsTasks;
 
     /// <inheritdoc />
-    public Task RunAsync(long term, CancellationToken cancellationToken)
-    {
-        var changed = new AsyncSignal();
-        return LoopGroup.RunAsync(
-            cancellationToken,
-            stop => store.FollowAsync(
-                _ => changed.Set(), batch => Notice(batch, changed), stop, ObjectKind.Release, ObjectKind.Service),
-            stop => WatchAsync(changed, term, stop));
-    }
+    public Task RunAsync(long term, CancellationToken cancellationToken) => LoopGroup.RunAsync(
+        cancellationToken,
+        stop => store.FollowAsync(
+            _ => _changed.Set(), Notice, stop, ObjectKind.Release, ObjectKind.Service, ObjectKind.Task),
+        stop => WatchAsync(term, stop));
 
-    internal async Task StepAsync(long term, CancellationToken cancellationToken)
+    internal async Task<List<StoreTransaction>> DecideAsync(CancellationToken cancellationToken)
     {
         var view = store.Current;
-        _watches = view.Services.HoldingKey(StoreKeys.UseOfRoutes)
-            .Where(service => RequestDecisions.IsWatched(view, service))
-            .ToDictionary(service => service.Id, service => _watches.GetValueOrDefault(service.Id) ?? new Watch());
-        foreach (var watches in _watches.Chunk(Parallelism))
+        var now = time.GetUtcNow();
+        var earlier = _watches;
+        var transactions = new List<StoreTransaction>();
+        var awaitsTasks = false;
+        _watches = [];
+        foreach (var service in view.Services.HoldingKey(StoreKeys.UseOfRoutes))
         {
-            await Task.WhenAll(watches.Select(watch => DecideAsync(watch.Key, watch.Value, term, cancellationToken)));
+            if (RequestDecisions.StageOf(view, service, now) is not { } stage)
+            {
+                continue;
+            }
+
+            var release = RequestDecisions.LastReleaseOf(view, service);
+            var key = (service.Id, service.RequestVerdict.SpecVersion, release?.Id);
+            var watch = _watches[key] = earlier.GetValueOrDefault(key) ?? new SiteWatch(probes, _changed.Set);
+            var input = ReleaseDecisions.InputOf(view, service.Id, ids, now);
+            var isOpen = RequestVerdicts.IsOpen(service);
+            awaitsTasks |= isOpen;
+            watch.Keep(taskId => view.Find<SwarmTask>(taskId) is not null);
+            var due = RequestDecisions.DueTests(input, await watch.ReadAsync(stage, now));
+            watch.Test(due, service.RequestVerdict, now, cancellationToken);
+            watch.Collect(() => collect(view, service.Id, cancellationToken), isOpen ? Interval : DecidedInterval, now);
+            if (RequestDecisions.Next(view, input, await watch.ReadAsync(stage, now)) is { } transaction)
+            {
+                transactions.Add(transaction);
+            }
         }
+
+        _awaitsTasks = awaitsTasks;
+        return transactions;
     }
 
-    private static void Notice(ChangeBatch batch, AsyncSignal changed)
+    private void Notice(ChangeBatch batch)
     {
-        if (batch.Changes.Any(change => change.Kind == ObjectKind.Release
-            || change is { Kind: ObjectKind.Service, New: Service { RequestVerdict: not null } }))
+        if (batch.Changes.Any(IsOfInterest))
         {
-            changed.Set();
+            _changed.Set();
         }
+
+        bool IsOfInterest(StoreChange change) => change.Kind switch
+        {
+            ObjectKind.Task => _awaitsTasks && change.New is SwarmTask task && task.IsRouted(),
+            ObjectKind.Service => change.New is Service { RequestVerdict: not null },
+            _ => change.Kind == ObjectKind.Release,
+        };
     }
 
-    private async Task WatchAsync(AsyncSignal changed, long term, CancellationToken cancellationToken)
+    private async Task WatchAsync(long term, CancellationToken cancellationToken)
     {
+        // The questions of an earlier term were cancelled.
+        _watches = [];
         while (true)
         {
-            await StepAsync(term, cancellationToken);
-            await time.DelayAsync(MinPause, cancellationToken);
-            await changed.WaitAsync(_watches.Count > 0 ? Interval : Timeout.InfiniteTimeSpan, time, cancellationToken);
+            var begin = time.GetTimestamp();
+            var transactions = await DecideAsync(cancellationToken);
+            var pause = TimeSpan.FromTicks(
+                Math.Clamp(time.GetElapsedTime(begin).Ticks * PausePerWork, MinPause.Ticks, Interval.Ticks));
+            if (transactions.Count > 0)
+            {
+                await store.CommitAllAsync(transactions.ConvertAll(t => t.UnderTerm(term)), cancellationToken);
+            }
+
+            await time.DelayAsync(pause, cancellationToken);
+            await _changed.WaitAsync(_watches.Count > 0 ? Interval : Timeout.InfiniteTimeSpan, time, cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();
         }
-    }
-
-    // The view is older than the requests, so a verdict that is due covers the whole monitor period.
-    private async Task DecideAsync(string serviceId, Watch watch, long term, CancellationToken cancellationToken)
-    {
-        var view = store.Current;
-        if (view.Find<Service>(serviceId) is not { } service || !RequestDecisions.IsWatched(view, service))
-        {
-            return;
-        }
-
-        var isDue = RequestDecisions.IsDue(view, service);
-        var interval = RequestVerdicts.HasFailed(service) ? RecoveryInterval : Interval;
-        if (watch.AskedAt is { } askedAt && time.GetElapsedTime(askedAt) < interval && isDue == watch.WasDue)
-        {
-            return;
-        }
-
-        var now = time.GetUtcNow();
-        watch.AskedAt = time.GetTimestamp();
-        watch.WasDue = isDue;
-        var requests = await collect(view, serviceId, cancellationToken);
-        watch.IncompleteSince = requests.IsComplete ? null : watch.IncompleteSince ?? watch.AskedAt;
-        if (watch.IncompleteSince is { } since && time.GetElapsedTime(since) >= ProxyTimeout)
-        {
-            requests = requests with { IsComplete = true };
-        }
-
-        if (RequestDecisions.Next(view, service, requests, ids, now) is { } next)
-        {
-            await store.CommitAsync(new StoreTransaction().Update(next).UnderTerm(term), cancellationToken);
-        }
-    }
-
-    private sealed class Watch
-    {
-        public long? AskedAt { get; set; }
-
-        public bool WasDue { get; set; }
-
-        public long? IncompleteSince { get; set; }
     }
 }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using SwarmOrleans.Control.Admission;
+using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Secrets;
 using SwarmOrleans.Control.Stacks;
 using SwarmOrleans.Silo.Features;
@@ -15,7 +16,10 @@ internal static class DeploymentServices
     public static void AddDeployments(this IServiceCollection services)
     {
         services.AddSingleton(s => new StackDeployments(
-            s.Store(), s.Ids(), s.Time(), SupportedFeatures.Require, s.Get<ManagerOptions>().Registries));
+            s.Store(), s.Ids(), s.Time(), SupportedFeatures.Require, s.Get<ManagerOptions>().Registries)
+        {
+            Probes = s.Get<ITaskProbes>(),
+        });
         services.AddSingleton<StackRemovals>();
         services.AddSingleton(StackServiceOf);
         services.AddRpc<StackService>();

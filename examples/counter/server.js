@@ -5,8 +5,10 @@ const { text } = require('node:stream/consumers');
 
 const frame = (type, body) => Buffer.concat([Buffer.from(type), Buffer.from((4 + Buffer.byteLength(body)).toString(16).padStart(8, '0'), 'hex'), Buffer.from(body)]);
 
-async function count() {
-  const sql = "create table if not exists visits (at timestamptz default now()); insert into visits default values; select 'visit ' || count(*) from visits";
+async function count(isVisitor) {
+  const sql = 'create table if not exists visits (at timestamptz default now());'
+    + (isVisitor ? 'insert into visits default values;' : '')
+    + "select 'visit ' || count(*) from visits";
   const socket = net.connect(5432, process.env.PGHOST);
   socket.write(Buffer.concat([frame('', '\0\x03\0\0user\0postgres\0\0'), frame('p', `${process.env.PGPASSWORD}\0`), frame('Q', `${sql}\0`), frame('X', '')]));
   const reply = await text(socket);
@@ -15,7 +17,9 @@ async function count() {
 
 http.createServer((request, response) => {
   if (request.url === '/health') return response.end('ok\n');
-  count().then(visit => response.end(`${visit}\n`), error => {
+
+  // The swarm requests this page to test each release.
+  count(request.headers['user-agent'] !== 'SwarmOrleans-Test').then(visit => response.end(`${visit}\n`), error => {
     console.error(error);
     response.writeHead(500).end('failed\n');
   });

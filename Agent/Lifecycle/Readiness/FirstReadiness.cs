@@ -133,6 +133,13 @@ internal sealed class FirstReadiness(
     private async Task<string?> FindObstacleAsync(
         ReadinessCheck check, PortScan scan, CancellationToken cancellationToken)
     {
+        if (check.AnyPort)
+        {
+            const string Reason = "it listens on no port, unlike the version before it; if that is intended, set "
+                + "order and failure_action in its update_config";
+            return ProbeSockets.ReachablePortsOf(scan).Any() ? null : Reason;
+        }
+
         var open = check.Endpoints.Where(endpoint => scan.OpenPorts.Contains(endpoint.Port)).ToList();
         if (open.Count == 0)
         {

@@ -20,6 +20,12 @@ internal static class ProbeSockets
         return listener;
     }
 
+    /// <summary>The ports on which the task listens for other tasks, which leaves out those on loopback.</summary>
+    public static IEnumerable<uint> ReachablePortsOf(PortScan scan) => scan.Listeners.Select(IPEndPoint.Parse)
+        .Where(listener => !IPAddress.IsLoopback(listener.Address))
+        .Select(listener => (uint)listener.Port)
+        .Distinct();
+
     public static Socket Create(int processId, AddressFamily family)
     {
         const int Inet = 2;

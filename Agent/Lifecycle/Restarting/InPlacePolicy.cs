@@ -44,7 +44,10 @@ internal sealed class InPlacePolicy(
     private bool AwaitsExit =>
         _watch is not null && !_hasExited && _lifecycle.Phase is not (Phase.Restarting or Phase.Stopped);
 
-    private RestartPolicy? Policy => task.Assigned().Spec.Restart;
+    // A standby's entry point must not run again, since the new version may have changed the database's schema.
+    private RestartPolicy? Policy => task.Assigned().IsStandby
+        ? new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.None }
+        : task.Assigned().Spec.Restart;
 
     private ServiceCommand? NewCommand =>
         task.Assigned().Command is { } command && command.Sequence > _lifecycle.CommandSequence ? command : null;

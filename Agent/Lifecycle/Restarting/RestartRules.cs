@@ -62,6 +62,7 @@ internal static class RestartRules
         var isStable = next.Phase == Phase.Running && now - container.StartedAt >= StableTime;
         if (isStable)
         {
+            next.ConsecutiveCleanExits = Math.Min(next.ConsecutiveCleanExits, 1);
             next.ConsecutiveFailures = 0;
             next.EarlierFailures = 0;
         }

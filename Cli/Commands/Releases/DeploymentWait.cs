@@ -100,11 +100,6 @@ internal sealed class DeploymentWait
         {
             var writer = AwaitsRelease ? Output : _globals.Error;
             await writer.WriteLineAsync(ReleaseTexts.Success(Release.Current, _stack));
-            foreach (var entry in Release.Current.Services.Where(entry => entry.UntestedReason.Length > 0))
-            {
-                var notice = $"{entry.Name} is untested: {entry.UntestedReason}.{ReadinessAdvice(entry.Name)}";
-                await _globals.Error.WriteLineAsync(_globals.Wrapped(notice));
-            }
         }
 
         await new RouteReport(_globals, _result).WriteAsync(Output, _response, cancellationToken);
@@ -120,25 +115,17 @@ internal sealed class DeploymentWait
         }
     }
 
-    private string ReadinessAdvice(string service)
-    {
-        var spec = StackPlans.ServicesOf(_response).Find(change => change.Name == service)?.NewSpec;
-        if (spec?.Annotations.Labels.ContainsKey(SettingLabels.Prefix + "ready") == true)
-        {
-            return "";
-        }
-
-        return _globals.Live.IsOn
-            ? " Add the label swarmorleans.ready=PORT/PATH."
-            : " A readiness check, the label swarmorleans.ready=PORT/PATH, needs no visitors.";
-    }
-
     private async Task ReportFailureAsync(List<ServiceFailure> failures, CancellationToken cancellationToken)
     {
         await new FailureReport(_globals, _result).WriteAsync(failures, cancellationToken);
         if (Release is null || Release.Current.Outcome == ReleaseOutcome.Succeeded)
         {
             return;
+        }
+
+        foreach (var line in ReleaseTexts.OfRollback(Release.Current))
+        {
+            await _globals.Error.WriteLineAsync(_globals.Wrapped(line));
         }
 
         try

@@ -46,6 +46,22 @@ internal static class ReleaseTexts
         };
     }
 
+    /// <summary>A line for each service that has gone back with the failed one, or has stayed.</summary>
+    public static IEnumerable<string> OfRollback(Release release)
+    {
+        foreach (var entry in release.Services)
+        {
+            if (entry.StaysBecause.Length > 0)
+            {
+                yield return $"{entry.Name} is not rolled back: {entry.StaysBecause}.";
+            }
+            else if (entry is { FollowsRollback: true, Outcome: ReleaseOutcome.RolledBack })
+            {
+                yield return $"{entry.Name} was rolled back with the release.";
+            }
+        }
+    }
+
     /// <summary>The cells of a row of the history.</summary>
     public static string[] Row(Release release)
     {

@@ -21,7 +21,10 @@ internal static class WayBack
             return null;
         }
 
-        return failed.Services.Any(entry => IsStillDeployed(entry, services)) ? good.Number : null;
+        // A routed service that the release had only broken works again after its rollback.
+        var isRolledBack = failed.Outcome == ReleaseOutcome.RolledBack;
+        var entries = failed.Services.Where(entry => !isRolledBack || entry.Change != Change.None);
+        return entries.Any(entry => IsStillDeployed(entry, services)) ? good.Number : null;
     }
 
     private static bool IsStillDeployed(ReleasedService entry, IReadOnlyList<Service> services)

@@ -90,7 +90,8 @@ internal sealed class RouteReport(GlobalOptions globals, ParseResult result)
     }
 
     private static bool IsServed(RouteStatus status) =>
-        status is { Backends.Count: > 0, Problems.Count: 0, Certificate: null or { NotAfter: not null } };
+        status is { Backends.Count: > 0, Problems.Count: 0, IsInMaintenance: false }
+        && status.Certificate is null or { NotAfter: not null };
 
     private static string StateOf(RouteCertificate certificate)
     {

@@ -27,6 +27,9 @@ public static class ProxyProtocol
     /// </summary>
     public const int FirstSourcePort = 61000;
 
+    /// <summary>By this header, an application can tell the swarm's tests from visitors.</summary>
+    public const string TestUserAgent = "SwarmOrleans-Test";
+
     private const int MaxMessageBytes = 256 << 20;
 
     /// <summary>Differs for each version and commit. An agent replaces a proxy of another build.</summary>
@@ -37,6 +40,9 @@ public static class ProxyProtocol
 
     /// <summary>The socket on which a proxy gives its listening sockets to its successor.</summary>
     public static string HandoverSocketIn(string stateDirectory) => Path.Combine(stateDirectory, "ports.sock");
+
+    /// <summary>The socket on which a proxy takes a <see cref="PageTestRequest"/>, one for each connection.</summary>
+    public static string TestSocketIn(string stateDirectory) => Path.Combine(stateDirectory, "tests.sock");
 
     /// <summary>The proxy exits when this file is deleted, as it is when the node leaves its swarm.</summary>
     public static string PidFileIn(string stateDirectory) => Path.Combine(stateDirectory, "worker", "proxy.pid");

@@ -6,6 +6,12 @@ public static class StreamNames
     /// <summary>The recent requests of the node's proxy.</summary>
     public const string Requests = "request-verdicts";
 
+    /// <summary>The test of a task's page by the node's proxy.</summary>
+    public const string PageTest = "page-test";
+
+    /// <summary>Whether a task answers HTTP or FastCGI.</summary>
+    public const string BackendProbe = "backend-probe";
+
     /// <summary>The live view of a task.</summary>
     public const string LiveTask = "live-tasks";
 

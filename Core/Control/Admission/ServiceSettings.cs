@@ -23,6 +23,7 @@ internal static class ServiceSettings
         DockerSocketMount.Label,
         ManualSteps.Label,
         RequestVerdicts.Label,
+        RequestVerdicts.PageLabel,
         RequestVerdicts.StandbyLabel,
         .. BackupNames.Labels,
         .. AppHostLabels.Keys,

@@ -38,6 +38,7 @@ internal static class ProblemKinds
     public const string NodePressure = "node-pressure";
     public const string BelowReplicas = "below-replicas";
     public const string CrashLoop = "crash-loop";
+    public const string QuickExits = "quick-exits";
     public const string NoEligibleNode = "no-eligible-node";
     public const string UpdatePaused = "update-paused";
     public const string UpdateBlocked = "update-blocked";

@@ -94,7 +94,7 @@ public static class ReleaseProblems
     /// <summary>A failing route's problem, with a rollback if a release that has no verdict may be the cause.</summary>
     public static Symptom WithRollback(Symptom symptom, StoreView view, Service service, DateTimeOffset now)
     {
-        return symptom with { Candidates = [.. symptom.Candidates, UndoUntested(view, service, now)] };
+        return symptom with { Candidates = [.. symptom.Candidates, UndoRunning(view, service, now)] };
     }
 
     internal static Remedy GoBack(StoreView view, string stack, bool hasChangesToUndo, DateTimeOffset now)
@@ -105,23 +105,13 @@ public static class ReleaseProblems
             .RollingBackTo(view, target, now);
     }
 
-    // Undoes the last release if it still runs, or has changed the service untested.
-    private static Remedy UndoUntested(StoreView view, Service service, DateTimeOffset now)
+    private static Remedy UndoRunning(StoreView view, Service service, DateTimeOffset now)
     {
-        var stack = service.Spec.Annotations.Labels.GetValueOrDefault(StackLabels.Stack, "");
-        if (view.ReleasesOf(stack) is [.., { Outcome: Outcome.Running, IsForRun: false, RollbackTo: 0 } running])
-        {
-            return GoBack(view, stack, hasChangesToUndo: true, now).Noting($"release {running.Number} is running");
-        }
-
-        var last = ReleaseHistory.LastDecided(view.ReleasesOf(stack));
-        var isUntested = last is { Outcome: Outcome.Succeeded, RollbackTo: 0 }
-            && last.Services.Any(entry => entry.ServiceId == service.Id && IsUntested(entry));
-        return GoBack(view, stack, isUntested, now).Noting($"visitors had not tested release {last?.Number}");
+        var last = RequestDecisions.LastReleaseOf(view, service);
+        var isRunning = last is { Outcome: Outcome.Running, IsForRun: false, RollbackTo: 0 };
+        return GoBack(view, ProblemObjects.StackOf(service), isRunning, now)
+            .Noting($"release {last?.Number} is running");
     }
-
-    private static bool IsUntested(ReleasedService entry) =>
-        entry.UntestedReason.Length > 0 || entry.Warning.Contains(SiteWarnings.Closed, StringComparison.Ordinal);
 
     // A restore replaces the task that has failed.
     private static bool IsLateOnData(StoreView view, Release release, ReleasedService entry)

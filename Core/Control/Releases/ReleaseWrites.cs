@@ -200,6 +200,9 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
         {
             var change = view.Find<Service>(service.Id) is null ? Change.Created : Change.Updated;
             var entry = EntryOf(service, IsLeaving(service) ? Change.Removed : change);
+            entry.KeepsTasks = view.Find<Service>(service.Id) is { } stored
+                && RolloutRules.HaveSameTasks(stored.Spec, service.Spec)
+                && entries.GetValueOrDefault(entry.Name)?.Change != Change.Updated;
             if (plan.Services.Any(planned => planned.WithoutRun?.Id == service.Id))
             {
                 entry.Outcome = Outcome.Succeeded;
@@ -249,7 +252,7 @@ internal sealed class ReleaseWrites(StoreView view, DeployStackRequest request, 
                 next.HadCrashed = entry.CrashedAt is not null || entry.HadCrashed;
                 if (next.HadCrashed)
                 {
-                    next.Warning = LateCrashes.RecoveryNotice;
+                    next.Warning = LateFailures.RecoveryNotice;
                 }
 
                 yield return next;

@@ -1,9 +1,12 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Control.Routes;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Releases;
+using SwarmOrleans.Orchestration.Slots;
 using SwarmOrleans.Store;
+using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 using UpdateState = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
 
 namespace SwarmOrleans.Control.Releases;
@@ -11,50 +14,92 @@ namespace SwarmOrleans.Control.Releases;
 /// <summary>Gives <see cref="SiteJudge"/> its input from a view. Pure.</summary>
 public static class RequestDecisions
 {
-    /// <summary>Whether requests can change the service's verdict now.</summary>
-    public static bool IsWatched(StoreView view, Service service)
+    /// <summary>Null if neither tests nor requests can change the service's verdict now.</summary>
+    public static SiteStage? StageOf(StoreView view, Service service, DateTimeOffset now)
     {
-        if (!RequestVerdicts.IsOpen(service))
+        if (RequestVerdicts.Of(service) is not { } verdict)
         {
-            return RequestVerdicts.HasFailed(service);
+            return null;
         }
 
-        // An automatic canary has thresholds of its own.
+        var last = LastReleaseOf(view, service);
+        var running = last?.Outcome == Outcome.Running ? last : null;
+        var entry = last?.Services.FirstOrDefault(entry => entry.ServiceId == service.Id);
+        var isSite = last?.SiteIds.Contains(service.Id) == true;
         if (service.Canary is not null)
         {
-            return !service.Spec.Update.Canary.HasMaxErrorPercent && view.RunningReleaseOf(service.Id) is not null;
+            // An automatic canary has thresholds of its own.
+            var isJudged = running is not null || RequestVerdicts.HasFailed(service);
+            return isJudged && !service.Spec.Update.Canary.HasMaxErrorPercent ? SiteStage.Rolling : null;
         }
 
-        return service.RequestVerdict.IsUnchanged || IsRolling(service) || RunningReleaseOf(view, service) is not null;
-    }
-
-    /// <summary>Whether the service's rollout and its stack's release wait for nothing but verdicts.</summary>
-    public static bool IsDue(StoreView view, Service service)
-    {
-        var release = RunningReleaseOf(view, service);
-        var entry = release?.Services.FirstOrDefault(entry => entry.ServiceId == service.Id);
-        var hasNoRollout = service.RequestVerdict.IsUnchanged || release?.SiteIds.Contains(service.Id) == true;
-        var isServiceDue = service.RequestVerdict.IsDue
-            || (entry is { Outcome: Release.Types.Outcome.Running } ? entry.AwaitsRequests : hasNoRollout);
-        return isServiceDue && release?.AwaitsOnlyRequests != false;
-    }
-
-    /// <summary>A watched service as it is to be stored; null if it stays as it is.</summary>
-    public static Service? Next(
-        StoreView view, Service service, ReportedRequests requests, IIdSource ids, DateTimeOffset now)
-    {
-        var last = view.ReleasesOf(ProblemObjects.StackOf(service)) is [.., var found] ? found : null;
-        var specs = view.Find<ReleaseSpecs>(last?.Id ?? "");
-        var judge = new SiteJudge(ReleaseDecisions.InputOf(view, service.Id, ids, now), requests)
+        var isRolling = service.UpdateStatus?.State is UpdateState.Updating or UpdateState.RollbackStarted;
+        if (!isRolling && (isSite || entry is not null) && LateFailures.AreWatched(last!, now))
         {
-            Stack = specs?.Services.Select(released => released.Spec.Annotations.Name) ?? [],
-            Release = RunningReleaseOf(view, service),
-            IsDue = IsDue(view, service),
-            IsClosed = view.IngressConfig?.Maintenance.Any(each => each.Stack == last?.Stack) == true,
-        };
-        var verdict = judge.Decide();
-        return verdict.Equals(service.RequestVerdict) ? null : new Service(service) { RequestVerdict = verdict };
+            return SiteStage.Succeeded;
+        }
+
+        var isAwaited = verdict.IsUnchanged || isRolling || running is not null;
+        if (!(RequestVerdicts.IsOpen(service) && isAwaited) && !RequestVerdicts.HasFailed(service))
+        {
+            return null;
+        }
+
+        var awaitsVerdict = running is not null && entry is { Outcome: Outcome.Running }
+            ? entry.AwaitsRequests
+            : verdict.IsUnchanged || isSite;
+        if (!verdict.IsDue && !awaitsVerdict)
+        {
+            return SiteStage.Rolling;
+        }
+
+        return running?.AwaitsOnlyRequests == false ? SiteStage.ServiceDue : SiteStage.ReleaseDue;
     }
+
+    /// <summary>The tasks of a watched service that are to be tested now.</summary>
+    public static List<SwarmTask> DueTests(ServiceInput input, SiteReports reports) =>
+        SiteEvidence.IsTooEarly(input.Service!.RequestVerdict, reports.Stage)
+            ? []
+            : [.. new SiteTests(new Workspace(input), reports).Due()];
+
+    /// <summary>Stores a watched service's verdict, and lets its tested tasks serve; null for no change.</summary>
+    public static StoreTransaction? Next(StoreView view, ServiceInput input, SiteReports reports)
+    {
+        var service = input.Service!;
+        var last = LastReleaseOf(view, service);
+        var work = new Workspace(input);
+        var site = new SiteEvidence(work, reports, () => OthersOf(view, input, last, reports.Stage))
+        {
+            SucceededAt = reports.Stage == SiteStage.Succeeded ? last!.EndedAt.ToDateTimeOffset() : null,
+        };
+        var verdict = SiteJudge.Decide(work, reports, site);
+        var passed = site.Tests.Passed.Where(task => task.AwaitsTest).ToList();
+        var isChanged = !verdict.Equals(service.RequestVerdict);
+        if (!isChanged && passed.Count == 0)
+        {
+            return null;
+        }
+
+        var transaction = new StoreTransaction();
+        foreach (var task in passed)
+        {
+            transaction.Update(new SwarmTask(task) { AwaitsTest = false });
+        }
+
+        return isChanged
+            ? transaction.Update(new Service(service) { RequestVerdict = verdict })
+            : transaction.RequireUnchanged(service);
+    }
+
+    /// <summary>The last release of the service's stack; null for none.</summary>
+    public static Release? LastReleaseOf(StoreView view, Service service) =>
+        view.ReleasesOf(ProblemObjects.StackOf(service)) is [.., var last] ? last : null;
+
+    /// <summary>Whether the node's proxy can test tasks. One of the earlier version cannot.</summary>
+    public static bool CanTest(StoreView view, Node node) =>
+        ProxyItems.IsProxyNode(view.IngressConfig, node)
+        && node.Level() >= ProtocolLevels.Current
+        && !TaskFacts.IsDown(node);
 
     internal static bool AreMade(StoreView view) => view.IngressConfig is { Spec.Enabled: true };
 
@@ -68,13 +113,20 @@ public static class RequestDecisions
                 throw UseCaseException.Invalid($"label {label}: must be true or false");
             }
         }
+
+        TestedPages.Validate(spec);
     }
 
-    private static bool IsRolling(Service service) =>
-        service.UpdateStatus?.State is UpdateState.Updating or UpdateState.RollbackStarted;
+    private static OtherServices OthersOf(StoreView view, ServiceInput input, Release? last, SiteStage stage)
+    {
+        var specs = view.Find<ReleaseSpecs>(last?.Id ?? "") ?? new ReleaseSpecs();
+        if (stage == SiteStage.Succeeded)
+        {
+            return LateFailures.OthersOf(last!, specs, input);
+        }
 
-    private static Release? RunningReleaseOf(StoreView view, Service service) =>
-        view.ReleasesOf(ProblemObjects.StackOf(service)) is [.., { Outcome: Release.Types.Outcome.Running } release]
-            ? release
-            : null;
+        var stack = specs.Services.Select(released => released.Spec.Annotations.Name);
+        var running = last?.Outcome == Outcome.Running ? last : null;
+        return new OtherServices(input, stack, running, last?.StartedAt.ToDateTimeOffset() ?? input.Now);
+    }
 }

@@ -3,6 +3,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Specs;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Releases;
+using SwarmOrleans.Store;
 using FailureAction = SwarmOrleans.Contracts.UpdateConfig.Types.FailureAction;
 using Order = SwarmOrleans.Contracts.UpdateConfig.Types.UpdateOrder;
 
@@ -11,8 +12,6 @@ namespace SwarmOrleans.Control.Releases;
 /// <summary>The update settings of a routed Compose service, where its files are silent (REL-7). Pure.</summary>
 internal static class SafeDefaults
 {
-    private static readonly TimeSpan Monitor = TimeSpan.FromSeconds(30);
-
     /// <summary>Completes a spec that a deployment is about to store.</summary>
     /// <param name="spec">The resolved spec, which is modified.</param>
     /// <param name="stored">The deployed service; null for a new one.</param>
@@ -34,13 +33,30 @@ internal static class SafeDefaults
             // An upgrade alone changes no spec.
             Monitor = unset.Monitor && !(isFromEarlierVersion && stored!.Spec.Equals(spec)),
         };
-        Set(spec, chosen);
+        Set(spec, chosen, stored?.Spec);
         if (stored is not null && MustTryNewPort(spec, stored.Spec))
         {
             spec.Task.ForceUpdate++;
         }
 
         return isFromEarlierVersion ? Suggest(spec, unset) : Explain(spec);
+    }
+
+    /// <summary>The defaults that a service gets as the backend of a routed one (REL-20); null if it is none.</summary>
+    public static UpdateDefaults? OfBackend(
+        Service next, StoreView view, DeployStackRequest request, ProjectBaseline baseline)
+    {
+        if (view.Find<Service>(next.Id) is { } stored && RolloutRules.HaveSameTasks(stored.Spec, next.Spec))
+        {
+            return stored.Rollout?.Backend;
+        }
+
+        // A rollback has no files. Its specs have update settings only if those files had some.
+        var isUnset = next.Spec.Update is null;
+        var unset = request.UpdateDefaults.GetValueOrDefault(next.Spec.Annotations.Name);
+        var defaults = new UpdateDefaults { Order = unset?.Order ?? isUnset };
+        defaults.FailureAction = unset?.FailureAction ?? isUnset;
+        return baseline.IsBackend(next) && (defaults.Order || defaults.FailureAction) ? defaults : null;
     }
 
     /// <summary>In an update of one service, a default stays one until the request changes its value.</summary>
@@ -57,7 +73,7 @@ internal static class SafeDefaults
             FailureAction = defaults.FailureAction && update.FailureAction == old.FailureAction,
             Monitor = defaults.Monitor && Equals(update.Monitor, old.Monitor),
         };
-        Set(spec, chosen);
+        Set(spec, chosen, stored);
     }
 
     // Running tasks would get the requests at once, whether or not they listen there. New ones must be ready first.
@@ -72,7 +88,7 @@ internal static class SafeDefaults
     private static IEnumerable<uint> RoutedPortsOf(ServiceSpec spec) =>
         spec.ForwardedRoutes().Select(route => route.TargetPort);
 
-    private static void Set(ServiceSpec spec, UpdateDefaults chosen)
+    private static void Set(ServiceSpec spec, UpdateDefaults chosen, ServiceSpec? stored)
     {
         if (chosen is { Order: false, FailureAction: false, Monitor: false })
         {
@@ -88,7 +104,9 @@ internal static class SafeDefaults
 
         if (chosen.Monitor)
         {
-            update.Monitor = Duration.FromTimeSpan(Monitor);
+            // An upgrade alone changes no spec, so the default that version 0.6.0 has stored stays with its tasks.
+            var isSame = stored?.Update?.Defaults?.Monitor == true && RolloutRules.HaveSameTasks(stored, spec);
+            update.Monitor = isSame ? stored!.Update.Monitor : Duration.FromTimeSpan(RolloutRules.DefaultMonitor);
         }
 
         UpdateOrders.Choose(spec);

@@ -36,7 +36,7 @@ internal static class UncheckedRollouts
     private static bool IsUnchecked(Service stored, Service next)
     {
         var spec = next.Spec;
-        if (spec.Task.Project is null || next.IsJob() || stored.IsStopped() || ReleasePeers.ReportsReadiness(spec))
+        if (spec.Task.Project is null || next.IsJob() || stored.IsStopped() || ReleasePeers.ReportsReadiness(next))
         {
             return false;
         }

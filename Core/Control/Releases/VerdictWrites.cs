@@ -13,7 +13,8 @@ internal static class VerdictWrites
     /// <param name="transaction">It creates the release. Its objects are modified, so it is not committed yet.</param>
     /// <param name="view">The state before it.</param>
     /// <param name="release">The new release.</param>
-    public static void Add(StoreTransaction transaction, StoreView view, Release release)
+    /// <param name="baseline">What the project has answered before it.</param>
+    public static void Add(StoreTransaction transaction, StoreView view, Release release, ProjectBaseline baseline)
     {
         if (!release.JudgesRequests || release.Services.Count == 0)
         {
@@ -31,7 +32,7 @@ internal static class VerdictWrites
                 continue;
             }
 
-            var verdict = OpeningOf(view, release, stored, service).Decide();
+            var verdict = OpeningOf(view, release, stored, service, baseline).Decide();
             if (written.ContainsKey(service.Id))
             {
                 service.RequestVerdict = verdict;
@@ -48,13 +49,15 @@ internal static class VerdictWrites
         }
     }
 
-    private static VerdictOpening OpeningOf(StoreView view, Release release, Service? stored, Service next) =>
+    private static VerdictOpening OpeningOf(
+        StoreView view, Release release, Service? stored, Service next, ProjectBaseline baseline) =>
         new(stored, next, view.Tasks.OfService(next.Id), release.StartedAt)
         {
             InheritsRoute = stored is null
                 && next.Spec.ForwardedRoutes().Any(r => view.Services.HoldingKey(StoreKeys.Route(r.Name)).Count > 0),
             HasChanges = release.Services.Any(entry => entry.Change != ReleasedService.Types.Change.None),
             IsRollback = release.RollbackTo > 0,
+            Pages = baseline.PagesOf(next),
         };
 
     // The verdict on an update that an earlier release has left unfinished waits for that update.

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Constraints;
 using SwarmOrleans.Control.Networks;
@@ -121,6 +122,16 @@ public static class ProxyItems
             backend.Role = BackendRoles.OfOutdated(service, task);
         }
 
+        if (task.AwaitsTest)
+        {
+            backend.Role = ProxyBackend.Types.Role.Untested;
+        }
+        else if (task.IsStandby)
+        {
+            backend.GracePeriod = (service.StopTimeout ?? task.Spec.Container?.StopGracePeriod)
+                ?? Duration.FromTimeSpan(TaskFacts.DefaultStopGrace);
+        }
+
         return TryAddRoutes(backend, view, service, task, isMapped) ? backend : null;
     }
 
@@ -145,7 +156,7 @@ public static class ProxyItems
         item.Name = service.Spec.Annotations.Name;
         item.Owner = service.Owner;
         item.Stack = ProblemObjects.StackOf(service);
-        item.HealthPaths.AddRange(HealthPaths.Of(service.Spec));
+        item.HealthRequests.AddRange(HealthRequests.Of(service.Spec));
         item.CanaryPercent = service.CanaryPercent();
         if (service.EarlierRoutes.Count > 0)
         {

@@ -1,5 +1,6 @@
 using System.Net;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Specs;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
@@ -102,12 +103,17 @@ public static class RouteQueries
 
     private static IEnumerable<RouteStatus> StatusesOf(StoreView view, Service service)
     {
-        var backends = view.Tasks.OfService(service.Id).OrderBy(t => t.Slot).Select(t => (Task: t, Backend: ProxyItems.BackendOf(view, t)!)).Where(b => b.Backend is { IsOpen: true } && !b.Task.IsStandby).ToList();
+        var backends = view.Tasks.OfService(service.Id).OrderBy(t => t.Slot)
+            .Select(t => (Task: t, Backend: ProxyItems.BackendOf(view, t)!))
+            .Where(b => b.Backend is { IsOpen: true } && b.Task is { IsStandby: false, AwaitsTest: false })
+            .ToList();
+        var stack = ProblemObjects.StackOf(service);
         return ProxyItems.RoutesOf(service).Select(route => new RouteStatus
         {
             Route = route,
             ServiceId = service.Id,
             ServiceName = service.Spec.Annotations.Name,
+            IsInMaintenance = view.IngressConfig?.Maintenance.Any(each => each.Stack == stack) == true,
             Certificate = route.PlainHttp ? null : CertificateOf(view, route.Host),
             Problems =
             {

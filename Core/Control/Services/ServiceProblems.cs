@@ -18,6 +18,9 @@ namespace SwarmOrleans.Control.Services;
 /// <summary>The problems of one service. Pure, and linear in its tasks.</summary>
 public static class ServiceProblems
 {
+    /// <summary>So many runs in a row of less than ten seconds each are no longer ordinary work.</summary>
+    private const int MinQuickExits = 4;
+
     /// <summary>For how long a service without a ready replica may take to start one.</summary>
     private static readonly TimeSpan OutageDelay = TimeSpan.FromSeconds(30);
 
@@ -67,6 +70,7 @@ public static class ServiceProblems
             assessment.Add(symptom with { Id = ProblemIds.OfService(service.Id) });
         }
 
+        AddQuickExits(assessment, view, service, slots, now);
         AddNoEligibleNode(assessment, view, service, slots);
         RenamedNodeProblems.Add(assessment, view, service, slots);
         NestedVolumeProblems.Add(assessment, service, slots);
@@ -130,6 +134,25 @@ public static class ServiceProblems
             // A program that has failed until its database was up must not wake anybody a minute later.
             IsQuiet = isQuiet,
         };
+    }
+
+    // A worker that has given up often logs an error and exits with 0.
+    private static void AddQuickExits(
+        Assessment assessment, StoreView view, Service service, List<SlotAssessment> slots, DateTimeOffset now)
+    {
+        var exiting = slots.FindAll(slot => slot.Task.IsWanted()
+            && slot.Task.Lifecycle() is { ConsecutiveCleanExits: >= MinQuickExits });
+        if (exiting.Count > 0)
+        {
+            var cause = $"{exiting.Count} of {slots.Count} replicas keep exiting with status 0 within seconds";
+            Remedy[] remedies =
+            [
+                .. new ServiceRemedies(view, service).OfFailure(now).Remedies,
+                Remedy.Manual("if it is meant to run briefly and often, make it a scheduled job"),
+            ];
+            var subject = ProblemObjects.Of(service);
+            assessment.Add(new Symptom(ProblemKinds.QuickExits, Severity.Warning, subject, cause, remedies));
+        }
     }
 
     private static Symptom? BelowReplicas(

@@ -25,6 +25,9 @@ public sealed class StackDeployments(
     Action<StoreView, ServiceSpec?, ServiceSpec>? requireSupported = null,
     RegistryConnector? registries = null)
 {
+    /// <summary>Null for a manager without agents, whose releases are not tested.</summary>
+    public ITaskProbes? Probes { get; init; }
+
     /// <summary>The local replica.</summary>
     public StoreView Current => store.Current;
 
@@ -43,12 +46,14 @@ public sealed class StackDeployments(
     public async Task<DeployedStack> ReleaseAsync(DeployStackRequest request, CancellationToken cancellationToken)
     {
         var view = await ReadyAsync(request, cancellationToken);
-        await TryAsync(new TrialStore(view, time), request, cancellationToken);
-        var run = new StackRun(store, request, new StackIds(ids), time, requireSupported);
+        var trial = new TrialStore(view, time);
+        await TryAsync(trial, request, cancellationToken);
+        var baseline = await ProjectBaseline.RecordAsync(view, trial.Current, request.Name, Probes, cancellationToken);
+        var run = new StackRun(store, request, new StackIds(ids), time, requireSupported) { Baseline = baseline };
         IReadOnlyList<StackChange> changes;
         try
         {
-            changes = await run.DeployAsync(view, cancellationToken);
+            changes = await run.DeployAsync(baseline == ProjectBaseline.None ? view : store.Current, cancellationToken);
         }
         catch (Exception)
         {

@@ -20,6 +20,9 @@ public sealed class StackReleases(
     TimeProvider time,
     Action<StoreView, ServiceSpec?, ServiceSpec>? requireSupported = null)
 {
+    /// <summary>Null for a manager without agents, whose releases are not tested.</summary>
+    public ITaskProbes? Probes { get; init; }
+
     /// <summary>The kept releases of a stack, oldest first.</summary>
     /// <exception cref="UseCaseException">The name is empty.</exception>
     public async Task<IReadOnlyList<Release>> ListAsync(string stack, CancellationToken cancellationToken)
@@ -60,14 +63,20 @@ public sealed class StackReleases(
 
     /// <summary>Changes all services in one transaction.</summary>
     /// <exception cref="UseCaseException">It is refused: the stack is as it was.</exception>
-    public Task<DeployedStack> RollBackAsync(StackRollback rollback, CancellationToken cancellationToken) =>
-        RunAsync(store, rollback, cancellationToken);
+    public async Task<DeployedStack> RollBackAsync(StackRollback rollback, CancellationToken cancellationToken)
+    {
+        var trial = new TrialStore(rollback.View, time);
+        await TryAsync(trial, rollback, cancellationToken);
+        var baseline = await ProjectBaseline.RecordAsync(
+            rollback.View, trial.Current, rollback.Request.Name, Probes, cancellationToken);
+        return await RunAsync(store, rollback, baseline, cancellationToken);
+    }
 
     /// <summary>Rolls back on a trial.</summary>
     /// <exception cref="UseCaseException">It would be refused.</exception>
     public Task<DeployedStack> TryAsync(
         TrialStore trial, StackRollback rollback, CancellationToken cancellationToken) =>
-        RunAsync(new DeployerStore(trial), rollback, cancellationToken);
+        RunAsync(new DeployerStore(trial), rollback, ProjectBaseline.None, cancellationToken);
 
     private static void RequireName(string field, string stack)
     {
@@ -78,12 +87,13 @@ public sealed class StackReleases(
     }
 
     private async Task<DeployedStack> RunAsync(
-        ISwarmStore target, StackRollback rollback, CancellationToken cancellationToken)
+        ISwarmStore target, StackRollback rollback, ProjectBaseline baseline, CancellationToken cancellationToken)
     {
         var run = new StackRun(target, rollback.Request, new StackIds(ids), time, requireSupported)
         {
             Planner = view => new RollbackPlanner(view, rollback.Target, rollback.Specs, time.GetUtcNow()).Plan(),
             RollbackTarget = rollback.Target,
+            Baseline = baseline,
         };
         try
         {

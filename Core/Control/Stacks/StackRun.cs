@@ -35,6 +35,9 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
     /// <summary>The release that a rollback restores.</summary>
     public Release? RollbackTarget { get; init; }
 
+    /// <summary>What the project has answered before the deployment.</summary>
+    public ProjectBaseline Baseline { get; init; } = ProjectBaseline.None;
+
     /// <summary>After the deployment, the release to wait for; null if there is none.</summary>
     public Release? Release { get; private set; }
 
@@ -107,6 +110,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         foreach (var service in written)
         {
             service.Rollout = new RolloutStatus { Rule = RolloutStatus.Types.Rule.Release };
+            service.Rollout.Backend = SafeDefaults.OfBackend(service, view, request, Baseline);
             service.HasSafeDefaults |= view.Find<Service>(service.Id) is null;
         }
 
@@ -137,7 +141,7 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
         Release = new ReleaseWrites(view, request, plan, now).Add(transaction, id, written, _changes.Count > 0);
         if (Release?.Id == id)
         {
-            VerdictWrites.Add(transaction, view, Release);
+            VerdictWrites.Add(transaction, view, Release, Baseline);
         }
 
         return transaction;

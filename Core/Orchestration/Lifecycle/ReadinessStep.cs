@@ -13,8 +13,15 @@ internal static class ReadinessStep
         if (check is not null)
         {
             work.Progress.HasListened |= work.Tasks.Any(task => task.Status.HasListened);
-            check.IsOptional = !work.Progress.HasListened;
+
+            // Version 0.6.0 has made every check optional. A task that replaces one of those must still get ready.
+            check.IsOptional |= work.Tasks.Any(task => task.Readiness is { IsOptional: true } && !work.IsDirty(task));
+            check.IsOptional &= !work.Progress.HasListened;
             check.ReachesData |= work.Dependencies.Exists(other => SlowStartMarks.HasData(other.Spec.Task));
+        }
+        else if (work.Service.Rollout?.Backend is not null)
+        {
+            check = new ReadinessCheck { AnyPort = true };
         }
 
         foreach (var task in work.Tasks)
@@ -25,7 +32,7 @@ internal static class ReadinessStep
             }
 
             // A task from before the label shows whether the service listens at all.
-            var isWitness = task.Readiness is null && task.IsServing();
+            var isWitness = check is { IsOptional: true } && task.Readiness is null && task.IsServing();
             var isStable = work.Service.Canary is not null && !task.IsCanary();
             if (isWitness || !(isStable || work.IsDirty(task)))
             {

@@ -9,7 +9,7 @@ internal static class ReadinessLabel
     public const string Key = SettingLabels.Prefix + "ready";
 
     public const string Rule = "must be one or more of PORT[/PATH], at most one accepts=PORT, and optionally "
-        + "\"migrates\", separated by spaces and in at most 2048 ASCII characters";
+        + "\"migrates\" and \"optional\", separated by spaces and in at most 2048 ASCII characters";
 
     private const string Accepts = "accepts=";
     private const int MaxLength = 2048;
@@ -28,9 +28,10 @@ internal static class ReadinessLabel
         var check = new ReadinessCheck();
         foreach (var word in text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
         {
-            if (word == "migrates")
+            if (word is "migrates" or "optional")
             {
-                check.ReachesData = true;
+                check.ReachesData |= word == "migrates";
+                check.IsOptional |= word == "optional";
                 continue;
             }
 

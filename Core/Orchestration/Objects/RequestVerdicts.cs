@@ -6,8 +6,11 @@ namespace SwarmOrleans.Orchestration.Objects;
 /// <summary>Tells how the verdict on a service's requests stands (REL-14). Pure.</summary>
 public static class RequestVerdicts
 {
-    /// <summary>With the value false, requests decide none of the service's releases.</summary>
+    /// <summary>With the value false, neither the swarm's test nor visitors' requests decide its releases.</summary>
     public const string Label = SettingLabels.Prefix + "judge-requests";
+
+    /// <summary>Chooses the pages that the swarm tests in the place of the roots of the routes.</summary>
+    public const string PageLabel = SettingLabels.Prefix + "test-page";
 
     /// <summary>With the value false, no old task waits for the verdict, and no visitor is diverted.</summary>
     public const string StandbyLabel = SettingLabels.Prefix + "standby";
@@ -27,15 +30,10 @@ public static class RequestVerdicts
     /// <summary>For the user who waits while its pages fail.</summary>
     public static string DescribeWait(RequestVerdict verdict)
     {
-        if (verdict.IsInMaintenance)
-        {
-            return $"{verdict.Reason}; waiting for visitors: end the maintenance, or allow your address and visit them";
-        }
-
         var end = verdict.WaitUntil?.ToDateTimeOffset();
         var until = end is null ? "" : FormattableString.Invariant($" until {end:HH:mm:ss} UTC");
         var meanwhile = verdict.IsDiverted ? "; the old version answers the visitors" : "";
-        return $"{verdict.Reason}; waiting for them to recover{until}{meanwhile}";
+        return $"{verdict.Reason}; waiting for a recovery{until}{meanwhile}";
     }
 
     internal static bool FailsRequests(Service? service) => Of(service)?.State is State.Failing or State.Failed;
@@ -51,17 +49,34 @@ public static class RequestVerdicts
         next.RequestVerdict = stays ? stored!.RequestVerdict.Clone() : null;
     }
 
-    /// <summary>The tasks of a resumed update get another deadline.</summary>
+    /// <summary>The tasks of a resumed update are tested again, and get another deadline.</summary>
     internal static void Reopen(Service service)
     {
-        if (FailsRequests(service))
+        if (Of(service) is { } verdict)
         {
-            service.RequestVerdict = Reopened(service.RequestVerdict);
+            service.RequestVerdict = Reopened(verdict);
         }
     }
 
-    internal static RequestVerdict Reopened(RequestVerdict verdict) =>
-        new(verdict) { State = State.Failing, FailingSince = null };
+    internal static RequestVerdict Reopened(RequestVerdict verdict)
+    {
+        var isFailing = verdict.State is State.Failing or State.Failed;
+        return new RequestVerdict(verdict)
+        {
+            State = isFailing ? State.Failing : State.Watching,
+            IsRetry = isFailing,
+            FailingSince = null,
+            EvidenceSince = null,
+        };
+    }
+
+    /// <summary>During a canary, only its tasks have the version that is judged.</summary>
+    internal static bool IsOfJudgedVersion(Service service, SwarmTask task, bool isDirty) =>
+        !isDirty && (service.Canary is null || task.IsCanary());
+
+    /// <summary>A manager of the earlier version would neither test a task nor follow a rollback order.</summary>
+    internal static bool ManagersCanTest(IEnumerable<Node> nodes) =>
+        !nodes.Any(node => node.Role == NodeRole.Manager && node.RunsSwarmd() && node.Level() < ProtocolLevels.Current);
 
     internal static bool IsJudged(Service service) => service.Spec.IsRouted() && !IsOff(service, Label);
 

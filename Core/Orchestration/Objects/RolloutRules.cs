@@ -9,12 +9,18 @@ namespace SwarmOrleans.Orchestration.Objects;
 internal static class RolloutRules
 {
     public static readonly TimeSpan DefaultDeadline = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan DefaultMonitor = TimeSpan.FromSeconds(5);
 
     /// <summary>The settings of the update or rollback that is in progress, or would be.</summary>
     public static UpdateConfig ConfigOf(Service service)
     {
         var isRollback = service.UpdateStatus?.State is State.RollbackStarted or State.RollbackPaused;
         var config = isRollback ? RollbackOf(service.Spec) : UpdateOf(service.Spec);
+        if (service.Rollout?.Backend is { } defaults && !(isRollback && service.Spec.Rollback is not null))
+        {
+            config = WithBackendDefaults(config, defaults, service.Spec);
+        }
+
         var hasDefaultDeadline = service.Rollout?.Rule == Rule.Release || service.Spec.IsRouted();
         if (config.ProgressDeadline is null && hasDefaultDeadline)
         {
@@ -56,4 +62,16 @@ internal static class RolloutRules
     /// <summary>False for a service that follows SwarmKit, which stops the old task in any case.</summary>
     public static bool KeepsWorkingTasks(Service service) =>
         service.KeepsWorkingTasks || service.Rollout is { Rule: not RolloutStatus.Types.Rule.Docker };
+
+    // They are not in the spec, since each release finds out anew whether the service is a backend (REL-20).
+    private static UpdateConfig WithBackendDefaults(UpdateConfig config, UpdateDefaults defaults, ServiceSpec spec)
+    {
+        var startsFirst = defaults.Order && UpdateOrders.ObstacleOf(spec) is null;
+        return new UpdateConfig(config)
+        {
+            Defaults = defaults,
+            Order = startsFirst ? UpdateConfig.Types.UpdateOrder.StartFirst : config.Order,
+            FailureAction = defaults.FailureAction ? UpdateConfig.Types.FailureAction.Rollback : config.FailureAction,
+        };
+    }
 }

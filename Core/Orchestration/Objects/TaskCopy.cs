@@ -35,6 +35,7 @@ internal static class TaskCopy
             Readiness = task.Readiness,
             IsBeingReplaced = task.IsBeingReplaced,
             IsStandby = task.IsStandby,
+            AwaitsTest = task.AwaitsTest,
         };
         copy.Networks.AddRange(task.Networks);
         copy.AssignedGenericResources.AddRange(task.AssignedGenericResources);

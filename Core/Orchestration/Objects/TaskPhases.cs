@@ -29,7 +29,7 @@ public static class TaskPhases
             return SlotPhase.Down;
         }
 
-        if (task.IsServing())
+        if (task.IsServing() && !task.AwaitsTest)
         {
             return IsUnconfirmed(task, node) ? SlotPhase.Unknown : SlotPhase.Ready;
         }

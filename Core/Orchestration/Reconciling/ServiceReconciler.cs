@@ -30,6 +30,7 @@ public static class ServiceReconciler
         if (input.Service.RecoveryHold.Length == 0)
         {
             RevisionStep.Run(work);
+            RollbackStep.Run(work);
             ImageVolumeStep.Learn(work);
             DependencyStep.Run(work, input.FindDependency);
             LostTaskStep.Run(work);
@@ -45,6 +46,7 @@ public static class ServiceReconciler
 
         if (Holds.Of(work.Service).Find(hold => hold.ForbidsCreate || hold.ForbidsStart) is { } held)
         {
+            TestGate.Run(work);
             EvictionStep.Run(work, input.UsesLockedVolume, held);
             PlacementWaits.Record(work, wait: null);
             UpdateWatch.SuspendDeadlines(work);
@@ -89,6 +91,7 @@ public static class ServiceReconciler
             StartStep.Run(work);
         }
 
+        TestGate.Run(work);
         RoutedPortsStep.Run(work);
         EarlierRouteStep.Run(work);
         ReadinessStep.Run(work);

@@ -4,7 +4,7 @@ using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 
 namespace SwarmOrleans.Orchestration.Releases;
 
-/// <summary>An automatic rollback undoes only the services that have failed. Pure.</summary>
+/// <summary>Names the changes that an automatic rollback has left in place. Pure.</summary>
 public static class KeptChanges
 {
     /// <summary>", except for" and the services whose change has stayed; empty without any, or a rollback.</summary>

@@ -17,6 +17,7 @@ public static class LiveServices
         var isGoingBack = state is State.RollbackStarted or State.RollbackCompleted;
         var isUndecided = release.Outcome == Release.Types.Outcome.Running
             && entry is { Change: Change.Created or Change.Updated, Outcome: Release.Types.Outcome.Running, Reason: "" }
+            && !entry.GoesBack
             && state is not (State.Paused or State.RollbackPaused)
             && !RequestVerdicts.FailsRequests(service)
             && (!isGoingBack || release.RollbackTo > 0);

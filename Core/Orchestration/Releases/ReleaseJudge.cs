@@ -3,6 +3,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration.Assessing;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Slots;
+using Change = SwarmOrleans.Contracts.ReleasedService.Types.Change;
 using Condition = SwarmOrleans.Contracts.ServiceDependency.Types.Condition;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 
@@ -51,15 +52,21 @@ public static class ReleaseJudge
             return Supersede(next, ReasonOf(changed), now);
         }
 
-        // After a failure, the release does not wait for its other sites.
         var sites = new SiteOutcomes(next, inputOf);
+        next.Services.AddRange(sites.Failures);
+        if (new WholeRollback(next, specs, inputOf).TryBegin())
+        {
+            return next;
+        }
+
+        // After a failure, the release does not wait for its other sites.
         var awaitsSites = sites.AreOpen && !next.Services.Any(HasFailed);
         next.AwaitsOnlyRequests = verdicts.Values.All(v => v.Outcome != Outcome.Running || v.AwaitsRequests);
         next.SiteWait = sites.Wait;
         if (!outcomes.Contains(Outcome.Running) && !awaitsSites)
         {
-            End(next, verdicts, sites.Entries(), now);
-            LateCrashes.IgnoreEarlier(next, inputOf);
+            End(next, verdicts, sites, inputOf, now);
+            LateFailures.IgnoreEarlier(next, inputOf);
             WarnOfNestedVolumes(next, inputOf);
             WarnOfCleanExits(next, specs, inputOf);
             next.CompletedServices.AddRange(next.Outcome == Outcome.Succeeded ? CompletedAmong(specs, inputOf) : []);
@@ -163,6 +170,10 @@ public static class ReleaseJudge
             verdicts[entry.Name] = judge.Decide();
             NoteRequests(entry, input.Service);
             entry.AwaitsRequests = verdicts[entry.Name].AwaitsRequests;
+            if (entry.Change == Change.Updated && input.Service?.Rollout is { KeptBecause: not "" } kept)
+            {
+                entry.StaysBecause = kept.KeptBecause;
+            }
         }
 
         return verdicts;
@@ -171,7 +182,7 @@ public static class ReleaseJudge
     // Only the agent sees an image's volumes, so no admission rule can warn of them (VOL-21).
     private static void WarnOfNestedVolumes(Release release, Func<string, ServiceInput> inputOf)
     {
-        foreach (var entry in release.Services.Where(entry => entry.Change != ReleasedService.Types.Change.None))
+        foreach (var entry in release.Services.Where(entry => entry.Change != Change.None))
         {
             var tasks = inputOf(entry.ServiceId).Tasks.Where(task => task.IsWanted() && !task.HasEnded());
             if (tasks.SelectMany(task => task.Status?.NestedVolumes ?? []).FirstOrDefault() is { } path)
@@ -201,15 +212,7 @@ public static class ReleaseJudge
 
     private static void NoteRequests(ReleasedService entry, Service? service)
     {
-        if (RequestVerdicts.Of(service) is not { } verdict)
-        {
-            return;
-        }
-
-        var isUntested = verdict.State == RequestVerdict.Types.State.Untested
-            && (!verdict.IsUnchanged || verdict.FailingPaths.Count > 0);
-        entry.UntestedReason = isUntested && !verdict.IsInMaintenance ? verdict.Reason : "";
-        if (verdict.Warning.Length > 0)
+        if (RequestVerdicts.Of(service) is { Warning.Length: > 0 } verdict)
         {
             var other = service!.Rollout?.Warning ?? "";
             entry.Warning = other.Length > 0 ? $"{other}; {verdict.Warning}" : verdict.Warning;
@@ -237,10 +240,11 @@ public static class ReleaseJudge
     private static void End(
         Release release,
         Dictionary<string, ServiceVerdict> verdicts,
-        IEnumerable<ReleasedService> sites,
+        SiteOutcomes sites,
+        Func<string, ServiceInput> inputOf,
         DateTimeOffset now)
     {
-        foreach (var entry in release.Services)
+        foreach (var entry in release.Services.Where(entry => verdicts.ContainsKey(entry.Name)))
         {
             Note(entry, verdicts[entry.Name]);
             if (verdicts[entry.Name].Warning is { } warning)
@@ -249,11 +253,11 @@ public static class ReleaseJudge
             }
         }
 
-        release.Services.AddRange(sites);
+        release.Services.AddRange(sites.Warnings);
         release.AwaitsOnlyRequests = false;
         release.SiteWait = "";
-        var failed = release.Services.Where(HasFailed).ToList();
         release.EndedAt = Timestamp.FromDateTimeOffset(now);
+        var failed = release.Services.Where(HasFailed).ToList();
         if (failed.Count == 0)
         {
             release.Outcome = Outcome.Succeeded;
@@ -261,9 +265,22 @@ public static class ReleaseJudge
             return;
         }
 
-        var isRolledBack = failed.TrueForAll(entry => entry.Outcome == Outcome.RolledBack);
+        var hasGoneBack = failed.Exists(entry => entry.Outcome == Outcome.RolledBack);
+        foreach (var entry in failed.Where(_ => !hasGoneBack))
+        {
+            var work = new Workspace(inputOf(entry.ServiceId));
+            if (RequestVerdicts.HasFailed(work.Service) && SlowStarts.FindUpgrading(work) is null)
+            {
+                entry.Reason += $"; {RollbackRules.NextStep(release, work)}";
+            }
+        }
+
+        // A routed service that the release has not changed has nothing to roll back, if all that broke it has.
+        var isWhole = release.Services.All(entry => entry.StaysBecause.Length == 0 || entry.KeepsTasks);
+        var isRolledBack = hasGoneBack
+            && failed.TrueForAll(e => e.Outcome == Outcome.RolledBack || (isWhole && e.Change == Change.None));
         release.Outcome = isRolledBack ? Outcome.RolledBack : Outcome.Failed;
-        release.Reason = ReasonOf(failed);
+        release.Reason = ReasonOf(failed.Where(entry => !entry.FollowsRollback || entry.Outcome == Outcome.Failed));
     }
 
     private static IEnumerable<string> CompletedAmong(ReleaseSpecs specs, Func<string, ServiceInput> inputOf)
@@ -285,8 +302,8 @@ public static class ReleaseJudge
         entry.FailedTaskId = verdict.TaskId;
     }
 
-    // One that is still rolling back has a reason.
-    private static bool HasFailed(ReleasedService entry) =>
+    /// <summary>One that is still rolling back has a reason.</summary>
+    internal static bool HasFailed(ReleasedService entry) =>
         entry.Outcome is Outcome.Failed or Outcome.RolledBack
         || entry is { Outcome: Outcome.Running, Reason.Length: > 0 };
 

@@ -45,10 +45,11 @@ internal sealed class ReleasePeers(ServiceInput input)
 
     public static ReleasePeers Of(Workspace work) => work.GetOrCreate(input => new ReleasePeers(input));
 
-    public static bool ReportsReadiness(ServiceSpec spec) =>
-        spec.IsRouted()
-        || ReadinessLabel.Of(spec) is not null
-        || spec.Task.Container?.Healthcheck?.Test is [not "NONE", ..];
+    public static bool ReportsReadiness(Service service) =>
+        service.Spec.IsRouted()
+        || service.Rollout?.Backend is not null
+        || ReadinessLabel.Of(service.Spec) is not null
+        || service.Spec.Task.Container?.Healthcheck?.Test is [not "NONE", ..];
 
     // The maximum while it is restarting, and the minimum if it explains no failure.
     private DateTimeOffset ReadyAt(ReleasedService entry)
@@ -96,7 +97,7 @@ internal sealed class ReleasePeers(ServiceInput input)
 
         // New services have a first minute of their own.
         var isUpdate = entry.Change == Change.Updated || Entry!.Change == Change.Updated;
-        if (ReportsReadiness(peer.Spec) || !isUpdate || since < _release!.StartedAt.ToDateTimeOffset())
+        if (ReportsReadiness(peer) || !isUpdate || since < _release!.StartedAt.ToDateTimeOffset())
         {
             return since;
         }

@@ -50,7 +50,17 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
 
     private ServiceVerdict Decide(Service service, bool isHeld)
     {
-        if (!RolloutRules.HaveSameTasks(service.Spec, released.Spec))
+        if (entry.GoesBack && service.Rollout is { RollbackOrder.Length: > 0 })
+        {
+            return ServiceVerdict.Pending with { Reason = entry.Reason, TaskId = entry.FailedTaskId };
+        }
+
+        if (entry.Change == Change.Updated && service.Rollout is { KeptBecause.Length: > 0 } kept)
+        {
+            return OfKeptSpec(service, kept);
+        }
+
+        if (entry.GoesBack || !RolloutRules.HaveSameTasks(service.Spec, released.Spec))
         {
             return OfReplacedSpec(service, isHeld);
         }
@@ -80,8 +90,7 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
         var isRolling = state is State.Updating or State.RollbackStarted && !isHeld;
         if (isRolling && service.Canary is null)
         {
-            var isDue = RequestVerdicts.IsOpen(service) && service.RequestVerdict.IsDue;
-            return ServiceVerdict.Pending with { AwaitsRequests = isDue };
+            return ServiceVerdict.Pending with { AwaitsRequests = AwaitsVerdict(service) };
         }
 
         var work = new Workspace(input);
@@ -100,41 +109,48 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
             verdict = OfRequests(service, verdict);
         }
 
-        if (verdict.Outcome != Outcome.Failed)
-        {
-            return verdict;
-        }
-
-        return isPaused ? WithChoices(work, verdict) : WithNextStep(work, verdict);
+        return verdict.Outcome == Outcome.Failed && isPaused ? WithChoices(work, verdict) : verdict;
     }
 
-    private ServiceVerdict WithNextStep(Workspace work, ServiceVerdict failure) =>
-        RequestVerdicts.HasFailed(work.Service)
-            ? failure with { Reason = $"{failure.Reason}; {SiteOutcomes.NextStep(release, work)}" }
-            : failure;
+    private static bool AwaitsVerdict(Service service) =>
+        RequestVerdicts.IsOpen(service) && service.RequestVerdict.IsDue;
 
     private ServiceVerdict WithChoices(Workspace work, ServiceVerdict failure)
     {
         if (work.Service.UpdateStatus.State != State.Paused || SlowStarts.FindUpgrading(work) is not { } upgrading)
         {
-            return WithNextStep(work, failure);
+            return failure;
         }
 
         var choices = SlowStarts.DescribeChoices(upgrading, "deploy again", $"stack rollback {release.Stack}");
         return failure with { Reason = $"{failure.Reason}; {choices}" };
     }
 
-    private static ServiceVerdict OfReplacedSpec(Service service, bool isHeld)
+    // A rollback could not begin, or was undone because the earlier version fails.
+    private ServiceVerdict OfKeptSpec(Service service, RolloutStatus rollout)
+    {
+        var failure = rollout.Failure.Length > 0 ? rollout.Failure : entry.Reason;
+        var taskId = rollout.FailedTaskId.Length > 0 ? rollout.FailedTaskId : entry.FailedTaskId;
+        var verdict = entry.FollowsRollback ? ServiceVerdict.Succeeded : new(Outcome.Failed, failure, taskId);
+        var isRolling = service.UpdateStatus?.State is State.Updating or State.RollbackStarted;
+        return isRolling && !ReleaseJudge.IsOverdue(release, service, input.Now)
+            ? verdict with { Outcome = Outcome.Running, AwaitsRequests = AwaitsVerdict(service) }
+            : verdict;
+    }
+
+    private ServiceVerdict OfReplacedSpec(Service service, bool isHeld)
     {
         if (service.Rollout is not { Failure.Length: > 0 } rollout)
         {
             return new ServiceVerdict(Outcome.Superseded, "another command has changed it");
         }
 
-        var verdict = new ServiceVerdict(Outcome.Running, rollout.Failure, rollout.FailedTaskId);
+        var taskId = rollout.FailedTaskId.Length > 0 ? rollout.FailedTaskId : entry.FailedTaskId;
+        var verdict = new ServiceVerdict(Outcome.Running, rollout.Failure, taskId);
         return service.UpdateStatus?.State switch
         {
-            State.RollbackStarted when !isHeld && service.PlacementWait is not { IsTemporary: false } => verdict,
+            State.RollbackStarted when !isHeld && service.PlacementWait is not { IsTemporary: false } =>
+                verdict with { AwaitsRequests = AwaitsVerdict(service) },
             State.RollbackCompleted => verdict with { Outcome = Outcome.RolledBack },
             _ => verdict with { Outcome = Outcome.Failed, Reason = $"{rollout.Failure}; its rollback has not ended" },
         };
@@ -168,9 +184,9 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
         }
 
         var monitor = isMonitored ? TimeSpan.Zero : UpdateWatch.Monitor(config);
-        if (entry.HadCrashed && monitor < LateCrashes.ProofOfRecovery)
+        if (entry.HadCrashed && monitor < LateFailures.ProofOfRecovery)
         {
-            monitor = LateCrashes.ProofOfRecovery;
+            monitor = LateFailures.ProofOfRecovery;
         }
 
         var slots = new SlotJudge(work, entry, release.StartedAt.ToDateTimeOffset())

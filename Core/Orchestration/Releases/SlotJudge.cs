@@ -2,6 +2,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration.Assessing;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Slots;
+using ExitCause = SwarmOrleans.Contracts.ContainerExit.Types.Cause;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 
 namespace SwarmOrleans.Orchestration.Releases;
@@ -71,6 +72,13 @@ internal sealed class SlotJudge(Workspace work, ReleasedService entry, DateTimeO
         if (slot.IsOutdated || AwaitsStart(slot) || (slot.IsStopped() && task.HasEnded()))
         {
             return UntilDeadline(_since, slot);
+        }
+
+        if (MustComplete && task.IsStopped() && task.Lifecycle()?.LastExit?.Cause == ExitCause.EngineRestart)
+        {
+            const string Reason = "a restart of its machine or engine has interrupted it; check what it has changed, "
+                + "and deploy again to repeat it";
+            return ServiceVerdict.Failed(Reason, task);
         }
 
         if (slot.Phase == SlotPhase.Completed)

@@ -29,7 +29,13 @@ internal static class BackendRoles
         var hasFailed = IsRolledBack(service)
             ? version >= service.RequestVerdict.SpecVersion
             : service.RequestVerdict?.FailedVersions.Contains(version) == true;
-        return hasFailed ? Role.Failed : Role.Ordinary;
+        if (hasFailed)
+        {
+            return Role.Failed;
+        }
+
+        // A proxy can hear of the role before its router has closed the task, and must not use it again meanwhile.
+        return task.DesiredState > TaskState.Running ? Role.Standby : Role.Ordinary;
     }
 
     private static bool IsRolledBack(Service service) =>

@@ -74,7 +74,8 @@ internal static class OverlapStep
 
     // An outdated task does not make way for a version that fails its requests in another slot (REL-14).
     private static bool FailsElsewhere(Workspace work, SwarmTask next) => IsHeldByRequests(work)
-        && work.Tasks.Any(task => task.Id != next.Id && task.IsWanted() && task.IsServing() && !work.IsDirty(task));
+        && work.Tasks.Any(task => task.Id != next.Id && task.IsWanted() && task.IsServing() && !work.IsDirty(task))
+        && !work.Service.RequestVerdict.FailsTest;
 
     private static void Resolve(Workspace work, SwarmTask[] wanted)
     {
@@ -83,7 +84,9 @@ internal static class OverlapStep
             return;
         }
 
-        var isRunning = best.IsServing() && !(Array.Exists(wanted, work.IsDirty) && FailsElsewhere(work, best));
+        var isRunning = best.IsServing()
+            && !best.AwaitsTest
+            && !(Array.Exists(wanted, work.IsDirty) && FailsElsewhere(work, best));
         foreach (var other in wanted)
         {
             if (other.Id == best.Id || !(isRunning || IsStaying(work, other)))

@@ -19,6 +19,7 @@ internal static class SlowStartMarks
     {
         var isRollback = service.UpdateStatus?.State is State.RollbackStarted or State.RollbackPaused;
         var yields = service.Spec.Update?.Defaults?.FailureAction == true
+            || service.Rollout?.Backend?.FailureAction == true
             || ReadinessLabel.Of(service.Spec) is not null;
         return yields && (!isRollback || service.Spec.Rollback is null);
     }

@@ -5,7 +5,7 @@ using State = SwarmOrleans.Contracts.RequestVerdict.Types.State;
 
 namespace SwarmOrleans.Orchestration.Slots;
 
-/// <summary>Decides which old task stays until the verdict on its successors (REL-16). Pure.</summary>
+/// <summary>Decides which old task stays until its service's own verdict (REL-16). Pure.</summary>
 internal static class Standbys
 {
     /// <summary>The update is not one that goes on whatever fails.</summary>
@@ -14,7 +14,9 @@ internal static class Standbys
 
     /// <summary>Proxies would send the visitors to this task while the new ones fail, if it is outdated.</summary>
     public static bool IsOfBaseline(Service service, SwarmTask task) =>
-        RequestVerdicts.Of(service) is { Diverts: true, State: not (State.Passed or State.Untested) } verdict
+        RequestVerdicts.Of(service) is { Diverts: true, HasWorked: false } verdict
+        && verdict.State is State.Watching or State.Failing or State.Failed
+        && !task.AwaitsTest
         && verdict.BaselineVersions.Contains(task.SpecVersion?.Index ?? 0)
         && task.DesiredState == TaskState.Running
         && service.Canary is null

@@ -115,6 +115,8 @@ internal sealed class Workspace
 
     public Func<Release?> FindRelease => _input.FindRelease;
 
+    public Func<string, ServiceInput?> FindDependency => _input.FindDependency;
+
     public Func<string, Service?> FindService => _input.FindService;
 
     public Func<string, IEnumerable<IStoreObject>> VolumeRows => _input.VolumeRows;
@@ -184,6 +186,7 @@ internal sealed class Workspace
         var task = TaskFactory.Create(ServiceFor(key.Slot), Cluster, key, desired, _input.Ids.NewId(), Timestamp);
         task.PreferredNodeId = VolumeInheritance.NodeFor(task, InSlot(key));
         task.MayStartSlowly = SlowStartMarks.NeedsMark(this, task);
+        task.AwaitsTest = TestGate.Applies(this);
         _created.Add(task.Id, task);
         _tasks = null;
         Enlist(task);

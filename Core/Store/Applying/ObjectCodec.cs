@@ -96,6 +96,7 @@ internal static class ObjectCodec
         to.MayStartSlowly = from.MayStartSlowly;
         to.IsBeingReplaced = from.IsBeingReplaced;
         to.IsStandby = from.IsStandby;
+        to.AwaitsTest = from.AwaitsTest;
         to.EarlierFailures = from.EarlierFailures;
         to.Readiness = from.Readiness;
         Copy(from.Networks, to.Networks);

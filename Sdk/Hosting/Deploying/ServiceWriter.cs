@@ -87,7 +87,9 @@ internal sealed class ServiceWriter
         var labels = service.Labels();
         if (Readiness.WordsOf(resource, _order) is { Count: > 0 } endpoints)
         {
-            var suffix = _order.ReachesData(resource) ? " migrates" : "";
+            // A resource may declare an endpoint on which it never listens, unless its author has asked for a check.
+            var isOptional = !endpoints.Exists(word => word.Contains('/', StringComparison.Ordinal));
+            var suffix = (_order.ReachesData(resource) ? " migrates" : "") + (isOptional ? " optional" : "");
             labels[ServiceMaps.ReadyLabel] = ComposeProject.Escape(string.Join(' ', endpoints) + suffix);
         }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Routes;
 using SwarmOrleans.Proxy;
 using Outcome = SwarmOrleans.Contracts.RequestGroup.Types.Outcome;
 
@@ -14,7 +15,9 @@ public sealed class RequestOutcomeTests : WireWorld
 
     [Theory]
     [InlineData(WireBackend.Ok, Outcome.Answered, 0)]
-    [InlineData("HTTP/1.1 404 No\r\n\r\n", Outcome.Refused, 0)]
+    [InlineData("HTTP/1.1 400 No\r\n\r\n", Outcome.BadRequest, 0)]
+    [InlineData("HTTP/1.1 401 No\r\n\r\n", Outcome.Refused, 0)]
+    [InlineData("HTTP/1.1 404 No\r\n\r\n", Outcome.Missing, 0)]
     [InlineData("HTTP/1.1 500 No\r\n\r\n", Outcome.Failed, 1)]
     [InlineData("HTTP/1.1 503 No\r\n\r\n", Outcome.Unavailable, 1)]
     [InlineData("HTTP/1.1 503 No\r\nRetry-After: 60\r\n\r\n", Outcome.Deferred, 1)]
@@ -73,6 +76,41 @@ public sealed class RequestOutcomeTests : WireWorld
     }
 
     [Fact]
+    public void Upload_WaitsOnlyFromItsEnd()
+    {
+        var recent = new RecentRequests(_time);
+        using var request = Begin(recent, "/upload");
+        request.BeginUpload();
+        _time.Advance(TimeSpan.FromSeconds(70));
+        Assert.Equal(Outcome.Pending, Assert.Single(recent.Report()).Outcome);
+
+        request.EndUpload();
+        _time.Advance(TimeSpan.FromSeconds(4));
+        Assert.Equal(Outcome.Pending, Assert.Single(recent.Report()).Outcome);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(Outcome.Unanswered, Assert.Single(recent.Report()).Outcome);
+    }
+
+    [Theory]
+    [InlineData("GET", "/graphql?query=ping", RequestGroup.Types.Kind.HealthUrl)]
+    [InlineData("GET", "/graphql?query=orders", RequestGroup.Types.Kind.Other)]
+    [InlineData("POST", "/graphql?query=ping", RequestGroup.Types.Kind.Other)]
+    public async Task OnlyTheChecksOwnRequest_IsNoPage(string method, string target, RequestGroup.Types.Kind kind)
+    {
+        Serve(WireBackend.Answering(WireBackend.Ok, staysOpen: false));
+        var check = new HealthConfig { Test = { "CMD-SHELL", "wget -qO- \"http://localhost/graphql?query=ping\"" } };
+        var spec = new ServiceSpec { Task = new TaskSpec { Container = new ContainerSpec { Healthcheck = check } } };
+        var service = new ProxyService { HealthRequests = { HealthRequests.Of(spec) } };
+        service.Routes.Add(State.Routes.Of("a.internal")[0].Spec);
+        Apply(new ProxyItem { Id = "service", Service = service });
+
+        await AskAsync($"{method} {target} HTTP/1.1\r\nHost: a.internal\r\nContent-Length: 0\r\n\r\n");
+        await LoggedAsync();
+
+        Assert.Equal(kind, Assert.Single(State.Routes.RecentRequestsOf("service")).Kind);
+    }
+
+    [Fact]
     public void Crawler_DisplacesNoPopularPath()
     {
         var recent = new RecentRequests(_time);
@@ -102,6 +140,6 @@ public sealed class RequestOutcomeTests : WireWorld
     {
         using var request = Begin(recent, target);
         _time.Advance(TimeSpan.FromSeconds(seconds));
-        return request.End(Failure.ClientLeft, hasUnreadBody: false);
+        return request.End(Failure.ClientLeft);
     }
 }

@@ -31,7 +31,7 @@ public sealed class TwoVersionTests : ProxyWorld
         await StartVersionsAsync();
         await Client.GetStringAsync(new Uri("https://a.internal/app-old.js"), Stop);
         var group = Assert.Single(State.Routes.RecentRequestsOf("service"), group => group.SpecVersion == 0);
-        Assert.Equal(RequestGroup.Types.Outcome.Refused, group.Outcome);
+        Assert.Equal(RequestGroup.Types.Outcome.Missing, group.Outcome);
     }
 
     [Theory]
@@ -67,6 +67,39 @@ public sealed class TwoVersionTests : ProxyWorld
 
         Volatile.Write(ref _newStatus, 200);
         await UntilAsync("new");
+    }
+
+    [Fact]
+    public async Task UntestedTask_GetsVisitors_OnlyIfNoOtherIsLeft()
+    {
+        await StartBackendAsync("new", context => AnswerAsync(context, "new", 200));
+        var untested = State.Routes.Of("a.internal")[0].Balancer.Groups.New[0].Spec;
+        Apply(new ProxyItem { Id = "new", Backend = new ProxyBackend(untested) { Role = Role.Untested } });
+        await StartOldVersionAsync(Role.Earlier, context => AnswerAsync(context, "old", 200));
+        Assert.Equal(["old", "old", "old"], [await VisitAsync(), await VisitAsync(), await VisitAsync()]);
+
+        Apply(new ProxyItem { Id = "old" });
+        Assert.Equal("new", await VisitAsync());
+    }
+
+    [Fact]
+    public async Task Standby_LosesItsStreams_AfterItsGracePeriod()
+    {
+        await StartOldVersionAsync(Role.Earlier, async context =>
+        {
+            context.Response.ContentType = "text/event-stream";
+            await context.Response.WriteAsync("data: old\n");
+            await Task.Delay(Timeout.Infinite, context.RequestAborted);
+        });
+        using var events = new StreamReader(await Client.GetStreamAsync(new Uri("https://a.internal/"), Stop));
+        Assert.Equal("data: old", await events.ReadLineAsync(Stop));
+
+        var standby = State.Routes.Of("a.internal")[0].Balancer.Groups.Earlier[0].Spec.Clone();
+        standby.Role = Role.Standby;
+        standby.GracePeriod = new Google.Protobuf.WellKnownTypes.Duration { Nanos = 50_000_000 };
+        Apply(new ProxyItem { Id = "old", Backend = standby });
+
+        await Assert.ThrowsAnyAsync<IOException>(async () => await events.ReadLineAsync(Stop));
     }
 
     private async Task UntilAsync(string version)

@@ -33,8 +33,6 @@ internal sealed class PageState
 
     public bool IsHome => Groups.Exists(group => group.Kind == Kind.HomePage);
 
-    public bool IsInMaintenance => Groups[0].Outcome == Outcome.Deferred;
-
     /// <summary>It shows nobody anything, so it says little about the site.</summary>
     public bool OnlyRedirects => Groups.TrueForAll(group => group.IsError() || group.Outcome == Outcome.Redirected);
 

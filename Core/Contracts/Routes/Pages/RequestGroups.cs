@@ -6,11 +6,19 @@ namespace SwarmOrleans.Contracts;
 /// <summary>What proxies and managers ask of groups of requests. Pure.</summary>
 internal static class RequestGroups
 {
-    public static bool IsError(this RequestGroup group) =>
-        group.Outcome is Outcome.Failed or Outcome.Unavailable or Outcome.Unanswered;
+    public static bool IsError(this Outcome outcome) =>
+        outcome is Outcome.Failed or Outcome.Unavailable or Outcome.Unanswered;
 
-    public static bool IsAnswer(this RequestGroup group) =>
-        group.Outcome is Outcome.Answered or Outcome.AnsweredLate or Outcome.Redirected;
+    public static bool IsAnswer(this Outcome outcome) =>
+        outcome is Outcome.Answered or Outcome.AnsweredLate or Outcome.Redirected;
+
+    public static bool IsError(this RequestGroup group) => group.Outcome.IsError();
+
+    public static bool IsAnswer(this RequestGroup group) => group.Outcome.IsAnswer();
+
+    /// <summary>A task or the proxy has answered with a 4xx status.</summary>
+    public static bool IsRefusal(this RequestGroup group) =>
+        group.Outcome is Outcome.Refused or Outcome.BadRequest or Outcome.Missing or Outcome.Unrouted;
 
     public static long Requests(this IEnumerable<RequestGroup> groups) => groups.Sum(group => group.Count);
 

@@ -44,8 +44,6 @@ internal sealed class SitePages
         }
     }
 
-    public bool AreInMaintenance => 2 * Working.Count(page => page.IsInMaintenance) > Count;
-
     /// <summary>The errors of the failing pages.</summary>
     public IEnumerable<RequestGroup> Errors => Failing.SelectMany(page => page.Errors);
 

@@ -13,16 +13,26 @@ internal static class HeldRollouts
     public static bool TryCancel(Workspace work, Func<string, ServiceInput?> findService)
     {
         var held = work.Service;
+        return held.Spec.DependsOn.FirstOrDefault(WasRolledBack) is { } dependency
+            && TryCancel(work, $"its dependency {dependency.Service} was rolled back");
+
+        bool WasRolledBack(ServiceDependency other) =>
+            !other.Optional
+            && findService(other.Service)?.Service is { Rollout.Failure.Length: > 0 } failed
+            && (failed.SpecVersion?.Index ?? 0) < held.DependencyWait.SpecVersions.GetValueOrDefault(other.Service);
+    }
+
+    /// <summary>Gives a service its previous spec back, when the new one has replaced no task.</summary>
+    public static bool TryCancel(Workspace work, string cause)
+    {
+        var held = work.Service;
         var canGoBack = held is { Rollout.Rule: RolloutStatus.Types.Rule.Release, PreviousSpec.Task.Project: not null }
             && !RevisionChoice.IsPreviousUnfinished(held, work.Progress.Revisions);
-        if (!canGoBack
-            || held.Spec.DependsOn.FirstOrDefault(WasRolledBack) is not { } dependency
-            || work.FindRouteConflict(held.PreviousSpec) is not null)
+        if (!canGoBack || work.FindRouteConflict(held.PreviousSpec) is not null)
         {
             return false;
         }
 
-        var cause = $"its dependency {dependency.Service} was rolled back";
         var service = work.EditService();
         RestorePrevious(service, work.Tasks);
         RolloutRules.NoteFailure(service, cause, taskId: "");
@@ -34,11 +44,6 @@ internal static class HeldRollouts
             Message = $"update cancelled: {cause}",
         };
         return true;
-
-        bool WasRolledBack(ServiceDependency other) =>
-            !other.Optional
-            && findService(other.Service)?.Service is { Rollout.Failure.Length: > 0 } failed
-            && (failed.SpecVersion?.Index ?? 0) < held.DependencyWait.SpecVersions.GetValueOrDefault(other.Service);
     }
 
     /// <summary>Makes a waiting service that is not frozen what it was before its update. No job runs again.</summary>

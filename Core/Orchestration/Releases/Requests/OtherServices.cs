@@ -70,8 +70,8 @@ internal sealed class OtherServices
     /// <summary>When the last dependency became ready.</summary>
     public DateTimeOffset DependenciesReadyAt { get; private set; }
 
-    /// <summary>The same for the services that the release has changed.</summary>
-    public DateTimeOffset ChangesReadyAt { get; private set; }
+    /// <summary>The same, with the services that the release has changed.</summary>
+    public DateTimeOffset AllReadyAt { get => Later(field, DependenciesReadyAt); private set; }
 
     public bool HaveData { get; }
 
@@ -80,12 +80,12 @@ internal sealed class OtherServices
     /// <summary>The nodes that the dependencies serve from.</summary>
     public HashSet<string> DependencyNodes { get; } = [];
 
-    private static DateTimeOffset Later(DateTimeOffset first, DateTimeOffset second) => first > second ? first : second;
-
-    // Each run of a worker renews its state.
-    private static DateTimeOffset ReadySince(SwarmTask task) => task.Lifecycle()?.CleanExits > 0
+    /// <summary>A worker is ready from its creation on, although each of its runs renews its state.</summary>
+    public static DateTimeOffset ReadySince(SwarmTask task) => task.Lifecycle()?.CleanExits > 0
         ? task.Meta.CreatedAt.ToDateTimeOffset()
         : Later(task.StateTime(), task.ReturnedAt?.ToDateTimeOffset() ?? default);
+
+    private static DateTimeOffset Later(DateTimeOffset first, DateTimeOffset second) => first > second ? first : second;
 
     private void AssessChange(ServiceInput input, ReleasedService entry, bool isDependency)
     {
@@ -102,7 +102,8 @@ internal sealed class OtherServices
         // Nothing shows when a database without a health check has started.
         var mayBeStarting = isDependency
             && SlowStartMarks.HasData(service.Spec.Task)
-            && !ReleasePeers.ReportsReadiness(service.Spec)
+            && !ReleasePeers.ReportsReadiness(service)
+            && !BackendRules.IsApplication(service.Spec)
             && !progress.HasCompleted
             && readyAt >= _neededSince;
         var isStarting = progress.Done < progress.Wanted || service.Wait() is not null || isMigrating;
@@ -113,7 +114,7 @@ internal sealed class OtherServices
             return;
         }
 
-        ChangesReadyAt = Later(ChangesReadyAt, readyAt);
+        AllReadyAt = Later(AllReadyAt, readyAt);
     }
 
     private void AssessDependency(ServiceInput input)

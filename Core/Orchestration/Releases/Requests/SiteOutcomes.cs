@@ -1,7 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Slots;
-using FailureAction = SwarmOrleans.Contracts.UpdateConfig.Types.FailureAction;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 using State = SwarmOrleans.Contracts.RequestVerdict.Types.State;
 
@@ -10,64 +9,31 @@ namespace SwarmOrleans.Orchestration.Releases;
 /// <summary>What the verdicts on the routed services that a release has not changed make of it. Pure.</summary>
 internal sealed class SiteOutcomes(Release release, Func<string, ServiceInput> inputOf)
 {
-    private readonly List<ServiceInput> _sites =
-        [.. release.SiteIds.Select(inputOf).Where(input => RequestVerdicts.Of(input.Service) is not null)];
+    private readonly List<Service> _sites =
+    [
+        .. release.SiteIds.Except(release.Services.Select(entry => entry.ServiceId))
+            .Select(id => inputOf(id).Service)
+            .OfType<Service>()
+            .Where(service => RequestVerdicts.Of(service) is not null),
+    ];
 
-    public bool AreOpen => _sites.Exists(site => RequestVerdicts.IsOpen(site.Service!) && !site.Service!.PendingDelete);
+    public bool AreOpen => _sites.Exists(site => RequestVerdicts.IsOpen(site) && !site.PendingDelete);
 
     /// <summary>For the user who waits; empty unless the pages of one of them fail.</summary>
-    public string Wait => _sites.Find(site => site.Service!.RequestVerdict.State == State.Failing)?.Service is { } site
-        ? $"{site.Spec.Annotations.Name}: {RequestVerdicts.DescribeWait(site.RequestVerdict)}"
+    public string Wait => _sites.Find(site => site.RequestVerdict is { State: State.Failing, Reason: not "" }) is { } s
+        ? $"{s.Spec.Annotations.Name}: {RequestVerdicts.DescribeWait(s.RequestVerdict)}"
         : "";
 
-    /// <summary>Why the managers do not roll back a site that has failed, and what the user can do.</summary>
-    public static string NextStep(Release release, Workspace work)
-    {
-        if (release.RollbackTo > 0)
-        {
-            return "this release is a rollback already, and undoes no migration; deploy a fix";
-        }
+    public IEnumerable<ReleasedService> Failures => _sites.Where(RequestVerdicts.HasFailed)
+        .Select(site => new ReleasedService(EntryOf(site)) { Outcome = Outcome.Failed, Reason = ReasonOf(site) });
 
-        var service = work.Service;
-        var action = RolloutRules.ConfigOf(service).FailureAction;
-        var cause = service switch
-        {
-            { RequestVerdict.IsUnchanged: true } => $"the release has not changed {service.Spec.Annotations.Name}",
-            { Canary: not null } => "its canary waits for you",
-            { PreviousSpec: null } => "it has no previous version",
-            _ when action == FailureAction.Rollback => "its update has ended",
-            _ => $"its failure_action is {action.ToString().ToLowerInvariant()}",
-        };
-        var meanwhile = work.Standbys.Count > 0 ? ", and the old task answers the visitors" : "";
-        return $"nothing is rolled back, because {cause}{meanwhile}; "
-            + $"deploy a fix, or run \"swarmctl stack rollback {release.Stack}\"";
-    }
+    /// <summary>An entry for each of them that has not failed, and has a warning.</summary>
+    public IEnumerable<ReleasedService> Warnings => _sites.Where(site => !RequestVerdicts.HasFailed(site))
+        .Select(site => new ReleasedService(EntryOf(site)) { Warning = site.RequestVerdict.Warning + ReasonOf(site) })
+        .Where(entry => entry.Warning.Length > 0);
 
-    /// <summary>An entry for each of them that has failed, has a warning, or has not shown its recovery.</summary>
-    public IEnumerable<ReleasedService> Entries()
-    {
-        foreach (var site in _sites)
-        {
-            var service = site.Service!;
-            var verdict = service.RequestVerdict;
-            var entry = new ReleasedService
-            {
-                Name = service.Spec.Annotations.Name,
-                ServiceId = service.Id,
-                Outcome = Outcome.Succeeded,
-                Warning = verdict.State == State.Failing ? verdict.Reason : verdict.Warning,
-                UntestedReason = verdict is { State: State.Untested, FailingPaths.Count: > 0 } ? verdict.Reason : "",
-            };
-            if (verdict.State == State.Failed)
-            {
-                entry.Outcome = Outcome.Failed;
-                entry.Reason = $"{verdict.Reason}; {NextStep(release, new Workspace(site))}";
-            }
+    private static string ReasonOf(Service site) => site.RequestVerdict.Reason;
 
-            if (entry.Warning.Length + entry.Reason.Length + entry.UntestedReason.Length > 0)
-            {
-                yield return entry;
-            }
-        }
-    }
+    private static ReleasedService EntryOf(Service site) =>
+        new() { Name = site.Spec.Annotations.Name, ServiceId = site.Id, Outcome = Outcome.Succeeded };
 }

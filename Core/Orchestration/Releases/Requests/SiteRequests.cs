@@ -3,54 +3,53 @@ using Outcome = SwarmOrleans.Contracts.RequestGroup.Types.Outcome;
 
 namespace SwarmOrleans.Orchestration.Releases;
 
-/// <summary>What the requests to a routed service say about the pages that worked before a release. Pure.</summary>
+/// <summary>The visitors' errors on most of the pages that worked before a release.</summary>
+/// <param name="Description">For the user.</param>
+/// <param name="MayBeStarting">Most of them got 502, 503, 504 or no response.</param>
+/// <param name="AskForTime">Most of them got 503.</param>
+/// <param name="AreUnvisited">No version has had a request for those pages in half a minute.</param>
+internal sealed record PageErrors(string Description, bool MayBeStarting, bool AskForTime, bool AreUnvisited);
+
+/// <summary>What the visitors' requests say about the pages that worked before a release. Pure.</summary>
 internal sealed class SiteRequests
 {
-    public const int MinRequests = 10;
-
     private const int MinErrors = 3;
-    private const long LatestMilliseconds = 10_000;
-    private const long SpreadingMilliseconds = 20_000;
+    private const int MaxBrokenPaths = 1000;
+    private const int SampleSize = 10;
+    private const long SampleMilliseconds = 10_000;
+    private const long UnvisitedMilliseconds = 30_000;
     private const long SuspiciousWaitMilliseconds = 500;
 
-    private readonly List<RequestGroup> _judged;
-    private readonly List<RequestGroup> _earlierOfFailing;
+    private readonly DateTimeOffset _now;
+    private readonly List<RequestGroup> _earlier;
 
-    // The requests to the earlier version since the first error.
-    private readonly List<RequestGroup> _diverted;
-
-    /// <param name="verdict">The stored one.</param>
-    /// <param name="versions">The spec versions of the tasks that are judged.</param>
-    /// <param name="reported">Of all versions.</param>
-    /// <param name="now">The time.</param>
-    public SiteRequests(
-        RequestVerdict verdict, HashSet<ulong> versions, IReadOnlyList<RequestGroup> reported, DateTimeOffset now)
+    public SiteRequests(RequestVerdict verdict, List<SwarmTask> tasks, ReportedRequests report)
     {
-        var releaseAge = (long?)(now - verdict.Since?.ToDateTimeOffset())?.TotalMilliseconds ?? long.MaxValue;
+        _now = report.At;
+        var releaseAge = (long?)(_now - verdict.Since?.ToDateTimeOffset())?.TotalMilliseconds ?? long.MaxValue;
+        var versions = tasks.Select(task => task.SpecVersion?.Index ?? 0).Append(verdict.SpecVersion).ToHashSet();
+        versions.UnionWith(verdict.IsUnchanged ? verdict.BaselineVersions : []);
         var earlierVersions = verdict.IsUnchanged ? versions : [.. verdict.BaselineVersions.Except(versions)];
-        List<RequestGroup> all = [.. RenamedHosts.Follow([.. reported], earlierVersions, versions)];
+        List<RequestGroup> all = [.. RenamedHosts.Follow([.. report.Groups], earlierVersions, versions)];
         var earlier = RequestGroups.OfPages(all).FindAll(group => earlierVersions.Contains(group.SpecVersion));
-        Baseline = new PageBaseline(verdict, earlier, releaseAge);
-        Own = all.FindAll(group => IsOwn(group) && !UsualWaits.Cover(Baseline.Waits, group));
+        var waits = UsualWaits.Of(earlier);
+        all.RemoveAll(group => UsualWaits.Cover(waits, group));
+        earlier.RemoveAll(group => UsualWaits.Cover(waits, group));
+        Before = earlier.FindAll(group => group.AgeMilliseconds > releaseAge);
+        BrokenPaths = verdict.HasBaseline ? [.. verdict.BrokenPaths] : BrokenAmong(Before, releaseAge);
+        var during = earlier.FindAll(group => group.AgeMilliseconds <= releaseAge);
+        var working = WorkingAmong(Before).Except(BrokenPaths).Union(WorkingAmong(during)).ToHashSet();
+
+        Own = all.FindAll(IsOwn);
         EarlierFiles = all.FindAll(IsEarlierFile);
-        earlier.RemoveAll(IsOwn);
-        (OwnPages, earlier) = OneTimePaths.Fold(RequestGroups.OfPages(Own), earlier, Baseline.Pages);
-        if (verdict.InheritsRoute)
-        {
-            // Nobody knows how long its requests usually wait.
-            var ended = OwnPages.Where(group => group.Outcome is not (Outcome.Unanswered or Outcome.Pending));
-            Baseline.Pages.UnionWith(ended.Select(group => group.Path));
-        }
+        (var pages, _earlier) = OneTimePaths.Fold(RequestGroups.OfPages(Own), earlier.FindAll(g => !IsOwn(g)), working);
 
-        _judged = OwnPages.FindAll(group => Baseline.Pages.Contains(group.Path));
-        _judged.AddRange(UnreportedErrors(verdict, now));
-        Pages = new SitePages(_judged);
-        Before = [.. earlier.Where(group => group.AgeMilliseconds > releaseAge)];
-
-        var failing = Pages.Failing.Select(page => page.Path).ToHashSet();
-        _earlierOfFailing = verdict.IsUnchanged ? [] : earlier.FindAll(group => failing.Contains(group.Path));
-        var firstErrorAge = Pages.Errors.Max(group => (long?)group.AgeMilliseconds);
-        _diverted = earlier.FindAll(group => !verdict.IsUnchanged && group.AgeMilliseconds <= firstErrorAge);
+        // Nobody knows how long the requests of a renamed service usually wait.
+        var inherited = pages.Where(group => group.Outcome is not (Outcome.Unanswered or Outcome.Pending));
+        working.UnionWith(verdict.InheritsRoute ? inherited.Select(group => group.Path) : []);
+        Judged = WorseAnswers.MarkIn(pages.FindAll(group => working.Contains(group.Path)), _earlier);
+        Pages = new SitePages(Judged);
+        EarlierFailsToo = !verdict.IsUnchanged && new SitePages(_earlier.Where(IsOfFailingPage)).AreFailing;
 
         // During the release, the earlier version is also asked for the files of the new one.
         bool IsEarlierFile(RequestGroup group) => group.Kind == RequestGroup.Types.Kind.StaticFile
@@ -58,15 +57,12 @@ internal sealed class SiteRequests
             && !IsOwn(group)
             && (group.IsAnswer() || group.AgeMilliseconds > releaseAge);
 
-        bool IsOwn(RequestGroup group)
-        {
-            var isNewVersion = !verdict.IsUnchanged && group.SpecVersion >= verdict.SpecVersion;
-            var isOfTasks = versions.Contains(group.SpecVersion) || group.Outcome == Outcome.Unrouted;
-            return isOfTasks && (isNewVersion || group.AgeMilliseconds <= releaseAge);
-        }
+        bool IsOwn(RequestGroup group) => group.AgeMilliseconds <= releaseAge
+            && (versions.Contains(group.SpecVersion) || group.Outcome == Outcome.Unrouted);
     }
 
-    public PageBaseline Baseline { get; }
+    /// <summary>The pages that were failing when the release began; all of them if most were.</summary>
+    public List<ulong> BrokenPaths { get; }
 
     /// <summary>The requests for pages before the release.</summary>
     public List<RequestGroup> Before { get; }
@@ -77,45 +73,17 @@ internal sealed class SiteRequests
     /// <summary>All requests to the judged tasks since the release began.</summary>
     public List<RequestGroup> Own { get; }
 
-    public List<RequestGroup> OwnPages { get; }
+    /// <summary>Those for the pages that worked.</summary>
+    public List<RequestGroup> Judged { get; }
 
-    /// <summary>The pages of the baseline that were requested since.</summary>
     public SitePages Pages { get; }
 
-    /// <summary>The requests for those pages that have an outcome.</summary>
-    public List<RequestGroup> Ended => field ??= _judged.FindAll(group => group.Outcome != Outcome.Pending);
-
-    /// <summary>
-    /// Pages have only just begun to fail, and more may follow. Or most would fail, if their last requests decided and
-    /// those that are waiting stayed so.
-    /// </summary>
-    public bool IsInDoubt => Pages.Errors.Max(group => (long?)group.AgeMilliseconds) < SpreadingMilliseconds
-        || new SitePages(_judged.Select(AtWorst), goesByLast: true).AreFailing;
-
-    /// <summary>The visitors that the earlier version has answered in their place count too.</summary>
-    public bool HasEnoughErrors =>
-        Pages.Errors.Requests() >= MinErrors && Pages.Errors.Concat(_diverted).Requests() >= MinRequests;
-
     /// <summary>The earlier version has last failed the failing pages too.</summary>
-    public bool EarlierFailsToo =>
-        new SitePages(_earlierOfFailing.Where(group => !UsualWaits.Cover(Baseline.Waits, group))).AreFailing;
+    public bool EarlierFailsToo { get; }
 
-    /// <summary>Since the last error of a failing page.</summary>
-    public TimeSpan SinceError => TimeSpan.FromMilliseconds(Pages.Errors.LatestAge() ?? 0);
-
-    /// <summary>Since the last request for a failing page, or the last diverted one.</summary>
-    public TimeSpan SinceRequest =>
-        TimeSpan.FromMilliseconds(Pages.Errors.Concat(_earlierOfFailing).Concat(_diverted).LatestAge() ?? 0);
-
-    /// <summary>Since any version last answered a failing page; null if that is unknown.</summary>
-    public TimeSpan? SinceAnswer
-    {
-        get
-        {
-            var answers = Pages.Failing.SelectMany(page => page.Groups).Concat(_earlierOfFailing);
-            return answers.Where(g => g.IsAnswer()).LatestAge() is { } age ? TimeSpan.FromMilliseconds(age) : null;
-        }
-    }
+    /// <summary>A page fails, or most would if the requests that are waiting stayed unanswered.</summary>
+    public bool IsInDoubt =>
+        Pages.Failing.Count > 0 || new SitePages(Judged.Select(AtWorst), goesByLast: true).AreFailing;
 
     /// <summary>The last ten seconds that had any of the requests, and earlier ones up to ten requests.</summary>
     public static List<RequestGroup> Latest(IEnumerable<RequestGroup> groups)
@@ -124,7 +92,7 @@ internal sealed class SiteRequests
         var count = 0L;
         foreach (var group in groups.OrderBy(group => group.AgeMilliseconds))
         {
-            if (count >= MinRequests && group.AgeMilliseconds > latest[0].AgeMilliseconds + LatestMilliseconds)
+            if (count >= SampleSize && group.AgeMilliseconds > latest[0].AgeMilliseconds + SampleMilliseconds)
             {
                 break;
             }
@@ -136,26 +104,44 @@ internal sealed class SiteRequests
         return latest;
     }
 
+    /// <summary>Null unless most pages fail by the errors after that time.</summary>
+    public PageErrors? ErrorsSince(DateTimeOffset start)
+    {
+        var maxAge = (_now - start).TotalMilliseconds;
+        var pages = new SitePages(Judged.Where(group => !group.IsError() || group.AgeMilliseconds < maxAge));
+        if (!pages.AreFailing || pages.Errors.Requests() < MinErrors)
+        {
+            return null;
+        }
+
+        var latest = Latest(Judged.Where(group => group.Outcome != Outcome.Pending));
+        var errors = Latest(pages.Errors);
+        var what = Mostly(group => group.Outcome == Outcome.Unanswered) ? "stayed unanswered" : "failed";
+        return new PageErrors(
+            $"{pages.Failing.Count} of {pages.Count} pages that worked are down: "
+                + $"{latest.Where(g => g.IsError()).Requests()} of the last {latest.Requests()} requests have {what}",
+            MayBeStarting: !Mostly(group => group.Outcome == Outcome.Failed),
+            AskForTime: Mostly(group => group is { Outcome: Outcome.Unavailable, IsGatewayError: false }),
+            AreUnvisited: errors.Concat(_earlier.Where(IsOfFailingPage)).LatestAge() > UnvisitedMilliseconds);
+
+        bool Mostly(Func<RequestGroup, bool> isAlike) => 2 * errors.Where(isAlike).Requests() > errors.Requests();
+    }
+
+    // A page that has never worked, such as a scanner's, says nothing about the site.
+    private static List<ulong> BrokenAmong(List<RequestGroup> before, long releaseAge)
+    {
+        var site = new SitePages(before.Where(g => g.IsAnswer() || (g.IsError() && g.WasEverAnswered)), releaseAge);
+        var broken = site.AreFailing ? WorkingAmong(before) : site.Failing.Select(page => page.Path);
+        return [.. broken.Order().Take(MaxBrokenPaths)];
+    }
+
+    private static IEnumerable<ulong> WorkingAmong(List<RequestGroup> groups) =>
+        groups.Where(g => g.IsAnswer()).Select(g => g.Path).Union(OneTimePaths.WorkingSiblings(groups));
+
     private static RequestGroup AtWorst(RequestGroup group) =>
         group is { Outcome: Outcome.Pending, WaitMilliseconds: >= SuspiciousWaitMilliseconds }
             ? new RequestGroup(group) { Outcome = Outcome.Unanswered, AgeMilliseconds = group.WaitMilliseconds }
             : group;
 
-    // The proxy that has seen the errors may be gone. Only answers refute them.
-    private List<RequestGroup> UnreportedErrors(RequestVerdict verdict, DateTimeOffset now)
-    {
-        var reported = _judged.Where(group => group.IsError()).Select(group => group.Path);
-        var since = (verdict.FailingSince ?? verdict.Since)?.ToDateTimeOffset() ?? now;
-        return
-        [
-            .. verdict.FailingPaths.Except(reported).Select(path => new RequestGroup
-            {
-                Path = path,
-                Count = 1,
-                Outcome = verdict.MayBeStarting ? Outcome.Unavailable : Outcome.Failed,
-                IsGatewayError = verdict.MayBeStarting && !verdict.AsksForTime,
-                AgeMilliseconds = (long)(now - since).TotalMilliseconds,
-            }),
-        ];
-    }
+    private bool IsOfFailingPage(RequestGroup group) => Pages.Failing.Exists(page => page.Path == group.Path);
 }

@@ -6,20 +6,31 @@ namespace SwarmOrleans.Orchestration.Releases;
 /// <summary>What fails no release, but what its author should know. Pure.</summary>
 internal static class SiteWarnings
 {
-    public const string Maintenance = "the site is in maintenance: its pages answer 503 with Retry-After";
-    public const string Closed = "the project is in maintenance, so visitors have not tested the release";
-
     private const int MinCount = 3;
 
     /// <summary>Empty for none.</summary>
-    public static string Of(SiteRequests requests, Service service)
+    public static string Of(SiteEvidence site, Service service)
     {
-        string?[] found = [OfErrors(requests), OfRefusals(requests), OfRedirects(requests), OfMissingFiles(requests)];
-        var warnings = string.Join("; ", found.OfType<string>());
-        return warnings.Length == 0
-            ? ""
-            : $"{warnings}; see \"swarmctl route logs {service.Spec.ForwardedRoutes().First().Host}\"";
+        string?[] found = [OfErrors(site.Requests), OfRefusals(site.Requests), OfMissingFiles(site.Requests)];
+        var warnings = found.OfType<string>().ToList();
+        if (warnings.Count > 0)
+        {
+            warnings.Add($"see \"swarmctl route logs {service.Spec.ForwardedRoutes().First().Host}\"");
+        }
+
+        var ofTests = service.RequestVerdict.Pages.Count == 0
+            ? ["the swarm has not tested it, which takes a ready proxy node, and this version on it and all managers"]
+            : site.Tests.Results.Select(OfTest).OfType<string>().Take(1);
+        return string.Join("; ", ofTests.Concat(warnings));
     }
+
+    private static string? OfTest(PageResult result) => result.Answer?.ToOutcome() switch
+    {
+        Outcome.Deferred => $"the site is in maintenance: GET {result.Page.Url} gets status 503 with Retry-After",
+        { } outcome when outcome.IsError() =>
+            $"GET {result.Page.Url} gets {result.Answer.Describe()}, and was failing before the release too",
+        _ => null,
+    };
 
     private static string? OfErrors(SiteRequests requests)
     {
@@ -53,10 +64,10 @@ internal static class SiteWarnings
     {
         var before = requests.Before.ToLookup(group => group.Path);
         var refusals = new List<RequestGroup>();
-        foreach (var page in requests.Ended.GroupBy(group => group.Path))
+        foreach (var page in requests.Judged.Where(group => group.Outcome != Outcome.Pending).GroupBy(g => g.Path))
         {
-            var wasRefused = before[page.Key].MinBy(group => group.AgeMilliseconds) is { } last && IsRefusal(last);
-            refusals.AddRange(wasRefused ? [] : page.OrderBy(group => group.AgeMilliseconds).TakeWhile(IsRefusal));
+            var wasRefused = before[page.Key].MinBy(group => group.AgeMilliseconds)?.IsRefusal() == true;
+            refusals.AddRange(wasRefused ? [] : page.OrderBy(g => g.AgeMilliseconds).TakeWhile(g => g.IsRefusal()));
         }
 
         var unrouted = refusals.Where(group => group.Outcome == Outcome.Unrouted).Requests();
@@ -70,28 +81,15 @@ internal static class SiteWarnings
         return $"{refusals.Requests()} requests for {pages} of the pages that used to work got a 4xx status{cause}";
     }
 
-    // Such as a loop over two URLs.
-    private static string? OfRedirects(SiteRequests requests)
-    {
-        var shown = requests.Before.Where(group => group.Outcome == Outcome.Answered).Select(group => group.Path);
-        var pages = requests.Pages.Working.IntersectBy(shown, page => page.Path).ToList();
-        var redirecting = pages.FindAll(page => page.OnlyRedirects);
-        return 2 * redirecting.Count > pages.Count && redirecting.Sum(page => page.Groups.Requests()) >= MinCount
-            ? $"{redirecting.Count} of {pages.Count} pages that used to work now only redirect"
-            : null;
-    }
-
     // The old task has supplied them so far. A good release only lacks the files of pages that were loaded before it.
     private static string? OfMissingFiles(SiteRequests requests)
     {
         var files = requests.Own.Where(group => group.Kind == RequestGroup.Types.Kind.StaticFile);
         var latest = SiteRequests.Latest(files);
-        var missing = latest.Where(IsRefusal).Requests();
+        var missing = latest.Where(group => group.IsRefusal()).Requests();
         var hadFiles = 2 * requests.EarlierFiles.Where(g => g.IsAnswer()).Requests() > requests.EarlierFiles.Requests();
         return hadFiles && missing >= MinCount && 2 * missing > latest.Requests()
             ? $"{missing} of its last {latest.Requests()} requests for static files got a 4xx status"
             : null;
     }
-
-    private static bool IsRefusal(RequestGroup group) => group.Outcome is Outcome.Refused or Outcome.Unrouted;
 }

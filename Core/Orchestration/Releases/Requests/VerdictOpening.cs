@@ -24,13 +24,19 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
 
     public bool IsRollback { get; init; }
 
+    /// <summary>The pages to test, each with what it has answered a moment ago.</summary>
+    public IReadOnlyList<TestedPage> Pages { get; init; } = [];
+
     /// <summary>The verdict to store; null for none.</summary>
     public RequestVerdict? Decide()
     {
         if (RequestVerdicts.IsOpen(next) || RequestVerdicts.HasFailed(next))
         {
-            var isRetried = RequestVerdicts.HasFailed(next) && HasChanges;
-            return isRetried ? RequestVerdicts.Reopened(next.RequestVerdict) : next.RequestVerdict;
+            var reopened = RequestVerdicts.Reopened(next.RequestVerdict);
+            reopened.RecoveredAt = HasChanges && reopened.IsRetry ? now : reopened.RecoveredAt;
+            reopened.Pages.Clear();
+            reopened.Pages.AddRange(Pages.Select(WithFairBaseline));
+            return reopened;
         }
 
         var isUnchanged = stored is not null && RolloutRules.HaveSameTasks(stored.Spec, next.Spec);
@@ -50,6 +56,8 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
             IsUnchanged = isUnchanged,
             InheritsRoute = InheritsRoute,
             Diverts = !isUnchanged && RequestVerdicts.AllowsStandby(next),
+            IsRetry = stored?.RequestVerdict?.State is State.Failing or State.Failed,
+            Pages = { Pages.Select(WithFairBaseline) },
         };
         AddBaseline(verdict);
         return verdict;
@@ -58,7 +66,22 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
     private static IEnumerable<ulong> Latest(IEnumerable<ulong> versions) =>
         versions.Distinct().Order().TakeLast(MaxVersions);
 
-    // A version that has failed or is unproven sets no standard, and an untested one lowers none.
+    private TestedPage WithFairBaseline(TestedPage page)
+    {
+        var works = page.Baseline?.ToOutcome().IsAnswer() == true;
+        var baseline = page.Baseline;
+        if (!works && stored?.RequestVerdict is { State: State.Watching or State.Failing or State.Failed } last)
+        {
+            // A page that the last release has broken must work again, although it fails now.
+            baseline = last.Pages.FirstOrDefault(earlier => earlier.Url == page.Url)?.Baseline;
+        }
+
+        // The version that a user goes back to may never have had the page.
+        var isLenient = IsRollback && baseline?.ToOutcome().IsError() != true;
+        return new TestedPage { Url = page.Url, Baseline = isLenient ? null : baseline };
+    }
+
+    // If the last release has not passed, visitors' requests are compared with the version before that one.
     private void AddBaseline(RequestVerdict verdict)
     {
         var wanted = tasks.Where(task => task.IsWanted()).ToList();
@@ -67,11 +90,10 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
         var isInForce = RequestVerdicts.Of(stored) is not null;
         verdict.PreviousHasWorked = isInForce && !IsRollback && HasWorked(last!, wanted);
         var isUnsettled = last?.State is State.Watching or State.Failing or State.Failed && !verdict.PreviousHasWorked;
-        if (isUnsettled || last is { FailingPaths.Count: > 0 })
+        if (isUnsettled)
         {
-            // A site that a release has broken does not count as one that was failing before the next.
-            verdict.AnsweredPaths.AddRange(last!.AnsweredPaths);
-            verdict.UsualWaits.Add(last.UsualWaits);
+            verdict.HasBaseline = last!.HasBaseline;
+            verdict.BrokenPaths.AddRange(last.BrokenPaths);
             verdict.InheritsRoute |= isInForce && last.InheritsRoute;
         }
 
@@ -82,10 +104,6 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
             var failed = RequestVerdicts.FailsRequests(stored) ? versions.Except(baseline) : [];
             verdict.FailedVersions.AddRange(verdict.Diverts ? Latest(failed.Concat(last.FailedVersions)) : []);
         }
-        else if (isInForce && last!.State == State.Untested)
-        {
-            baseline = versions.Concat(last.BaselineVersions);
-        }
 
         verdict.BaselineVersions.AddRange(verdict.InheritsRoute ? [] : Latest(baseline));
     }
@@ -93,7 +111,8 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
     private bool HasWorked(RequestVerdict last, List<SwarmTask> wanted)
     {
         var check = new DirtyCheck(stored!);
-        return last is { State: State.Watching, HasWorked: true, IsUnchanged: false }
+        return last is { State: State.Watching, Evidence: RequestVerdict.Types.Evidence.None, IsUnchanged: false }
+            && last.HasPassedTest
             && stored is { Canary: null, UpdateStatus.State: UpdateState.Updating }
             && wanted.TrueForAll(task => task.IsServing() && !task.FailsRollout() && !check.IsDirty(task, node: null));
     }

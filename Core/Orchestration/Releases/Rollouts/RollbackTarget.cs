@@ -33,6 +33,12 @@ internal sealed record RollbackTarget(ServiceSpec Spec, ObjectVersion? Version)
             : null;
     }
 
+    /// <summary>The latest revision with one of these spec versions; null if none is kept.</summary>
+    public static RollbackTarget? OfVersions(Workspace work, ICollection<ulong> versions) =>
+        work.Progress.Revisions.LastOrDefault(r => versions.Contains(r.SpecVersion.Index)) is { } found
+            ? new RollbackTarget(ServiceScales.AtScaleOf(work.Service.Spec, found.Spec), found.SpecVersion)
+            : null;
+
     /// <summary>The latest spec that leaves the task as it is; null if none is kept.</summary>
     public static RollbackTarget? OfTask(Workspace work, SwarmTask task)
     {

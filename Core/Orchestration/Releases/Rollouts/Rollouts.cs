@@ -74,7 +74,7 @@ public static class Rollouts
 
         if (state == State.Updating && next.Rollout is { } rollout)
         {
-            next.Rollout = new RolloutStatus { Rule = rollout.Rule };
+            next.Rollout = new RolloutStatus { Rule = rollout.Rule, Backend = rollout.Backend };
         }
 
         return next;

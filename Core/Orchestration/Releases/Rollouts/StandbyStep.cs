@@ -39,12 +39,12 @@ internal static class StandbyStep
         foreach (var standby in work.Standbys.Where(task => IsUsable(work, task) && !work.IsDirty(task)).ToList())
         {
             work.Notes.Add("the standby task serves again");
-            work.Recall(standby);
+            work.Recall(standby).AwaitsTest = TestGate.Applies(work);
         }
     }
 
     private static bool IsUsable(Workspace work, SwarmTask task) =>
-        task.DesiredState == TaskState.Running && !task.HasEnded() && !TaskFacts.IsInvalid(work.NodeOf(task));
+        task.DesiredState == TaskState.Running && task.IsServing() && !TaskFacts.IsInvalid(work.NodeOf(task));
 
     // Null while it stays.
     private static string? ReasonToStop(Workspace work, SwarmTask standby)

@@ -1,8 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration.Images;
-using SwarmOrleans.Orchestration.Networks;
 using SwarmOrleans.Orchestration.Objects;
-using SwarmOrleans.Orchestration.Routes;
 using SwarmOrleans.Orchestration.Slots;
 using Action = SwarmOrleans.Contracts.UpdateConfig.Types.FailureAction;
 using Slot = SwarmOrleans.Contracts.UpdateRun.Types.Slot;
@@ -18,7 +16,13 @@ internal static class UpdateFailure
 
     public static void Act(Workspace work, ProgressIndex<SlotKey, Slot> slots, UpdateConfig config, Slot failed)
     {
-        var wantsRollback = work.Service.UpdateStatus?.State != State.RollbackStarted && config.FailureAction == Action.Rollback;
+        var isRollback = work.Service.UpdateStatus?.State == State.RollbackStarted;
+        if (isRollback && TryUndoRollback(work))
+        {
+            return;
+        }
+
+        var wantsRollback = !isRollback && config.FailureAction == Action.Rollback;
         NoteFailure(work, failed);
         if ((wantsRollback ? TryRollBack(work, CauseOf(work, failed)) : "") is { } obstacle)
         {
@@ -79,7 +83,11 @@ internal static class UpdateFailure
 
         var task = work.Find(failed.TaskId);
         var cause = task is null ? "a new task has failed" : TaskFailures.Describe(task);
-        if (failed.Overdue && task?.LivePhase() != ContainerLifecycle.Types.Phase.Restarting)
+        if (failed.Overdue && task?.IsServing() == true && RequestVerdicts.FailsRequests(work.Service))
+        {
+            cause = work.Service.RequestVerdict.Reason;
+        }
+        else if (failed.Overdue && task?.LivePhase() != ContainerLifecycle.Types.Phase.Restarting)
         {
             var deadline = RolloutRules.ConfigOf(work.Service).ProgressDeadline.Or(TimeSpan.Zero);
             cause = TaskFailures.DescribeOverdue(task, deadline);
@@ -104,6 +112,11 @@ internal static class UpdateFailure
             return $"; {SlowStarts.DescribeChoices(upgrading, "resume the update", $"service rollback {name}")}";
         }
 
+        if (work.FindRelease() is { } release && RollbackRules.MigrationObstacleOf(work, release) is { } obstacle)
+        {
+            return NoRollback + obstacle;
+        }
+
         return TryRollBack(work, RollbackTarget.Of(work.Service, work.Progress), cause);
     }
 
@@ -114,49 +127,27 @@ internal static class UpdateFailure
             return "; there is no previous spec to roll back to";
         }
 
-        // Another service may have taken a port or route since the update gave it up.
-        var ports = PortAllocator.AllocateFor(work, target.Spec);
-        if (ports.Refusal is { } refusal)
-        {
-            return NoRollback + refusal;
-        }
-
-        var spec = RouteProtection.KeepIn(target.Spec, work.Service.Spec).Clone();
-        foreach (var route in spec.Routes.ToList())
-        {
-            if (work.FindRouteConflict(new ServiceSpec { Routes = { route } }) is { } conflict)
-            {
-                spec.Routes.Remove(route);
-                cause += $"; {conflict}, and stays there";
-            }
-        }
-
-        RollBack(work, target with { Spec = spec }, ports.Ports, cause);
-        return null;
+        return SpecRestoration.Try(work, target, cause) is { } refusal ? NoRollback + refusal : null;
     }
 
-    private static void RollBack(Workspace work, RollbackTarget target, IReadOnlyList<PortConfig> ports, string cause)
+    // The version that an automatic rollback restores has failed, so the working one that it was to replace stays.
+    private static bool TryUndoRollback(Workspace work)
     {
-        var failed = work.Service.Clone();
-        var service = work.EditService();
-        if (failed.PreviousSpec is { } previous && !RolloutRules.HaveSameTasks(previous, target.Spec)
-            && !RolloutRules.HaveSameTasks(previous, failed.Spec))
+        if (RequestVerdicts.Of(work.Service) is not { IsOfRollback: true } verdict
+            || RollbackTarget.OfVersions(work, verdict.BaselineVersions) is not { } target)
         {
-            service.Rollout.Warning = "the rollback also undoes the update before this one, which had not succeeded";
+            return false;
         }
 
-        service.Endpoint = ServicePorts.EndpointWith(service.Endpoint, target.Spec.Endpoint, ports);
-        service.Spec = target.Spec;
-        service.SpecVersion = target.Version;
-        service.PreviousSpec = null;
-        service.PreviousSpecVersion = null;
-        service.UpdateStatus = new UpdateStatus
+        var failure = RequestVerdicts.FailsRequests(work.Service) ? verdict.Reason : "its task has failed";
+        var cause = $"the version before it no longer works: {failure}";
+        if (SpecRestoration.Try(work, target, $"again, since {cause}") is not null)
         {
-            State = State.RollbackStarted,
-            StartedAt = work.Timestamp,
-            Message = $"update rolled back {cause}",
-        };
-        work.Progress.Update = null;
-        EarlierRouteStep.Record(failed, service, work.Tasks, work.FindNode);
+            return false;
+        }
+
+        work.EditService().RequestVerdict = null;
+        work.Service.Rollout.KeptBecause = cause;
+        return true;
     }
 }

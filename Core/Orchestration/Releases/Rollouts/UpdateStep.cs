@@ -186,10 +186,6 @@ internal sealed class UpdateStep
 
         var prefetch = new PrefetchStep(_work, _config);
         (Slot, bool)? failure = null;
-        if (waiting.Count > 0 && FirstRequests.AreAwaited(_work, _config, _slots.All))
-        {
-            waiting.RemoveAll(IsUp);
-        }
 
         // Slots that are down come first: an update that takes the place of another would else have two updates' worth of slots down.
         foreach (var slot in waiting.OrderBy(IsUp))

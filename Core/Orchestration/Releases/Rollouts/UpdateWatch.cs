@@ -9,8 +9,6 @@ namespace SwarmOrleans.Orchestration.Releases;
 /// <summary>Follows the tasks that a run made, and says when too many of them have failed (UPD-11 to UPD-13).</summary>
 internal static class UpdateWatch
 {
-    private static readonly TimeSpan DefaultMonitor = TimeSpan.FromSeconds(5);
-
     // No event tells a service that another one of its release has become ready.
     private static readonly TimeSpan PeerRecheck = TimeSpan.FromSeconds(5);
 
@@ -20,7 +18,9 @@ internal static class UpdateWatch
     /// </summary>
     public static TimeSpan Monitor(UpdateConfig config)
     {
-        var (monitor, delay) = (config.Monitor.Or(DefaultMonitor), config.Delay.Or(TimeSpan.Zero));
+        // A spec that version 0.6.0 has stored has that version's default.
+        var monitor = (config.Defaults?.Monitor == true ? null : config.Monitor).Or(RolloutRules.DefaultMonitor);
+        var delay = config.Delay.Or(TimeSpan.Zero);
         return monitor > delay ? monitor : delay;
     }
 
@@ -118,7 +118,7 @@ internal static class UpdateWatch
             slot.SettledAt = successor is null ? work.Timestamp : null;
         }
         else if ((task.HasEnded() && !IsReplacedWithExcuse(work, task))
-            || task.IsServing()
+            || (task.IsServing() && !task.AwaitsTest)
             || task.HasExitedCleanly()
             || (hasFailed && slot.Created))
         {

@@ -47,27 +47,6 @@ public sealed class ButtonTests : RemedyTest
     }
 
     [Fact]
-    public async Task RouteFailing_RollBackAnUntestedRelease()
-    {
-        await CtlAsync("ingress enable -d");
-        await Swarm.DeployAsync(ReleaseWorld.Routed("good:1"));
-        var release = await Swarm.DeployAsync(ReleaseWorld.Routed("good:2"));
-        Change<Release>(release.Id, untested => untested.Services[0].Warning = SiteWarnings.Closed);
-        Probed = () =>
-        {
-            var service = Swarm.Service("web");
-            var requests = new RequestInterval(Now, 10, Swarm.Images("web") == "good:1" ? 0 : 10);
-            var symptom = RouteProblems.OfRequests(View, service, service.Spec.Routes[0], [requests], Now);
-            return symptom is null ? [] : [ReleaseProblems.WithRollback(symptom, View, service, Now)];
-        };
-
-        var problem = await RemedyAsync("go back to release 1", choice: 1);
-
-        Assert.EndsWith("visitors had not tested release 2", problem.Remedies[1].Text, StringComparison.Ordinal);
-        Assert.Equal("good:1", Swarm.Images("web"));
-    }
-
-    [Fact]
     public async Task CrashLoop_RollBackAReleaseInProgress()
     {
         await Swarm.DeployAsync(ReleaseWorld.Spec("web", "good"));

@@ -53,11 +53,13 @@ internal sealed record DrawnSite
     /// <summary>The visitors pause for this long every half minute; the noise goes on.</summary>
     public required int PauseSeconds { get; init; }
 
+    public required bool HasVisitors { get; init; }
+
     public bool IsBad => Damage is Damage.NewTasks or Damage.Backend or Damage.AllVersions;
 
     public string[] TargetsAt(int second)
     {
-        var isPaused = second % 30 < PauseSeconds;
+        var isPaused = !HasVisitors || second % 30 < PauseSeconds;
         return [.. Pages.Where((_, index) => !isPaused && (second + index) % Periods[index] == 0), .. Noise];
     }
 
@@ -92,6 +94,7 @@ internal sealed record DrawnSite
     public override string ToString() =>
         $"{Damage} with {Error}, {Replicas} replicas, data {HasData}, pages {string.Join(' ', Pages)}, "
         + $"dead {string.Join(' ', DeadPages)}, periods {string.Join(' ', Periods)}, pause {PauseSeconds}, "
+        + $"visitors {HasVisitors}, "
         + $"noise {string.Join(", ", Noise.Distinct())}";
 
     private static bool IsFor(Visit visit, string page) =>
@@ -124,7 +127,8 @@ internal sealed record DrawnSite
         return new DrawnSite
         {
             Damage = damage,
-            Error = random.GetItems([500, 500, 502, Visitors.Closes, Visitors.Hangs], 1)[0],
+            Error = random.GetItems([500, 500, 400, 502, Visitors.Loops, Visitors.Closes, Visitors.Hangs], 1)[0],
+            HasVisitors = random.Next(4) > 0,
             Replicas = (ulong)random.Next(1, 4),
             HasData = random.Next(5) == 0,
             Pages = pages,

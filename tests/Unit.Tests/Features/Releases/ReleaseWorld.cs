@@ -30,7 +30,12 @@ internal sealed class ReleaseWorld
 
     private const long Memory = 1 << 30;
 
+    // The verdicts get a new loop this often, as after a change of the leader.
+    private const int LeaderSeconds = 15;
+
     private readonly RandomIdSource _ids = new(new Random(1));
+    private RequestVerdictLoop? _verdicts;
+    private Func<string, ReportedRequests>? _report;
 
     public ReleaseWorld()
     {
@@ -56,15 +61,18 @@ internal sealed class ReleaseWorld
     /// <summary>If set, it is called every second, and returns what the proxies report by a service's id.</summary>
     public Func<Func<string, ReportedRequests>>? Visit { get; set; }
 
+    /// <summary>Answers the swarm's tests.</summary>
+    public FakeProbes Probes => field ??= new FakeProbes(this);
+
     public TrialStore Store { get; }
 
     public StoreView View => Store.Current;
 
     public Services Services => new(Store, _ids, Time);
 
-    public StackDeployments Deployments => new(Store, _ids, Time);
+    public StackDeployments Deployments => new(Store, _ids, Time) { Probes = Probes };
 
-    public StackReleases Releases => new(new DeployerStore(Store), _ids, Time);
+    public StackReleases Releases => new(new DeployerStore(Store), _ids, Time) { Probes = Probes };
 
     public IReadOnlyList<Release> History => View.ReleasesOf(Stack);
 
@@ -194,6 +202,7 @@ internal sealed class ReleaseWorld
             NetworkOffer = new(),
             Resources = new Resources { MemoryBytes = Memory },
             Capabilities = { FrozenCapabilities.Of(allowsExec: true) },
+            ProtocolLevel = ProtocolLevels.Current,
         },
     };
 
@@ -225,9 +234,17 @@ internal sealed class ReleaseWorld
             }
         }
 
-        var report = Visit?.Invoke();
-        CollectRequests collect = (_, id, _) => Task.FromResult(report?.Invoke(id) ?? new ReportedRequests([]));
-        await new RequestVerdictLoop(Store, collect, _ids, Time).StepAsync(TrialStore.Term, default);
+        _report = Visit?.Invoke();
+        if (_verdicts is null || Time.GetUtcNow().Second % LeaderSeconds == 0)
+        {
+            _verdicts = new RequestVerdictLoop(Store, CollectAsync, Probes, _ids, Time);
+        }
+
+        foreach (var transaction in await _verdicts.DecideAsync(default))
+        {
+            Commit(transaction);
+        }
+
         foreach (var transaction in new ReleaseLoop(Store, _ids, Time).Decide(View))
         {
             Commit(transaction);
@@ -240,6 +257,9 @@ internal sealed class ReleaseWorld
 
         Time.Advance(TimeSpan.FromSeconds(1));
     }
+
+    private Task<ReportedRequests> CollectAsync(StoreView view, string serviceId, CancellationToken _) =>
+        Task.FromResult(_report?.Invoke(serviceId) ?? new ReportedRequests([], Time.GetUtcNow()));
 
     private void Obey(SwarmTask task)
     {

@@ -12,11 +12,12 @@ using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 
 namespace SwarmOrleans.Tests.Unit.Releases;
 
-/// <summary>Whether the pages that worked before a release still work (REL-14).</summary>
+/// <summary>Whether the pages that worked before a release still work for its visitors (REL-14).</summary>
 public sealed class RequestVerdictTests : VisitedWorldTest
 {
     [Theory]
     [InlineData(500, 3, 20, "have failed")]
+    [InlineData(400, 3, 20, "have failed")]
     [InlineData(Visitors.Closes, 3, 300, "have failed")]
     [InlineData(Visitors.Truncates, 3, 20, "have failed")]
     [InlineData(503, 3, 300, "have failed")]
@@ -24,13 +25,14 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     [InlineData(Visitors.Hangs, 3600, 300, "have stayed unanswered")]
     public async Task BadVersion_IsRolledBack_AndIsNoRollbackTarget(int answer, int timeout, int seconds, string reason)
     {
+        Visitors.AreTestsAnswered = false;
         Visitors.TimeoutSeconds = timeout;
         Visitors.Answer = visit => visit.Image == "good:2" ? answer : 200;
 
         var release = await UpdateAsync();
 
         Assert.Equal(Outcome.RolledBack, release.Outcome);
-        Assert.EndsWith($"requests to its new tasks {reason}", release.Reason);
+        Assert.EndsWith($"requests {reason}", release.Reason);
         Assert.InRange(SecondsOf(release), seconds, seconds + 25);
         Assert.Equal("good:1", World.Images("web"));
         Assert.Equal(Outcome.Succeeded, (await World.DeployAsync(Routed("good:3"))).Outcome);
@@ -42,7 +44,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     [InlineData(Visitors.Closes, 15, false)]
     [InlineData(503, 200, false)]
     [InlineData(Visitors.Hangs, 200, false)]
-    [InlineData(500, 200, true)]
+    [InlineData(502, 200, true)]
     public async Task VersionThatRecovers_Succeeds(int answer, int seconds, bool hasVolume)
     {
         Visitors.Answer = visit => visit.IsNew && visit.Age < seconds ? answer : 200;
@@ -50,7 +52,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
         var release = await UpdateAsync(hasVolume ? AddVolume : null);
 
         Assert.Equal(Outcome.Succeeded, release.Outcome);
-        Assert.Empty(release.Services[0].UntestedReason + release.Services[0].Warning);
+        Assert.Empty(release.Services[0].Warning);
     }
 
     [Theory]
@@ -89,39 +91,6 @@ public sealed class RequestVerdictTests : VisitedWorldTest
         Assert.Equal(outcome, (await World.DeployAsync(Routed("good:2"))).Outcome);
         Assert.Equal(answer == 200, (await World.DeployAsync(Routed("good:3"))).Outcome == Outcome.Succeeded);
         Assert.Equal(Outcome.Succeeded, (await World.DeployAsync(Routed("good:4"))).Outcome);
-    }
-
-    [Fact]
-    public async Task LastGoodTask_Stays_ThoughTheFirstErrorsAreReportedLate()
-    {
-        Visitors.Answer = visit => visit.IsNew ? 502 : 200;
-        await World.DeployAsync(Routed("good:1", 2));
-        Visitors.IsProxyReachable = false;
-        var started = await World.StartAsync(Routed("good:2", 2));
-        await World.PassAsync(5);
-        Visitors.IsProxyReachable = true;
-        await World.PassAsync(10);
-
-        Assert.Single(World.Serving("web"), task => task.Spec.Container.Image == "good:1");
-        Assert.Equal(Outcome.RolledBack, (await World.EndAsync(started)).Outcome);
-    }
-
-    [Fact]
-    public async Task AddedHostThatFails_FailsNoRelease_WhileTheFirstOneWorks()
-    {
-        Visitors.Targets = ["/", .. Enumerable.Repeat("/?added", 20)];
-        Visitors.Host = target => target == "/?added" ? "new.internal" : "shop.internal";
-        Visitors.Answer = visit => visit.Target == "/?added" ? 500 : 200;
-        await World.DeployAsync(Routed("good:1"));
-        var added = Web("good:2", Label("swarmorleans.route", "shop.internal:80 new.internal:80"));
-        Assert.Equal(Outcome.Succeeded, (await World.DeployAsync(added)).Outcome);
-    }
-
-    [Fact]
-    public async Task VersionThatBreaksWhileItIsMonitored_IsRolledBack()
-    {
-        Visitors.Answer = visit => visit is { IsNew: true, Age: > 15 } ? 500 : 200;
-        Assert.Equal(Outcome.RolledBack, (await UpdateAsync()).Outcome);
     }
 
     [Fact]
@@ -223,7 +192,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     [Theory]
     [InlineData("/logo.png", "/ /site.css")]
     [InlineData("/export", "/ /site.css")]
-    [InlineData("/", "/cart /about")]
+    [InlineData("/about", "/ /cart")]
     public async Task OneBadPathBesideWorkingPages_IsOnlyAWarning(string failing, string working)
     {
         Visitors.Targets = $"{failing} {working}".Split(' ');
@@ -253,7 +222,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
         var release = await UpdateAsync();
 
         Assert.Equal(outcome, release.Outcome);
-        Assert.Empty(release.Services[0].UntestedReason + release.Services[0].Warning);
+        Assert.Empty(release.Services[0].Warning);
         Assert.InRange(Visitors.Log.Count(entry => entry.Answer != 200), 1, Visitors.Log.Count / 15);
     }
 
@@ -269,7 +238,6 @@ public sealed class RequestVerdictTests : VisitedWorldTest
 
     [Theory]
     [InlineData(200, Outcome.Succeeded, "^$")]
-    [InlineData(302, Outcome.Succeeded, "1 of 1 pages that used to work now only redirect")]
     [InlineData(500, Outcome.RolledBack, "^$")]
     public async Task SiteBehindALogin_GoesByItsLoginPage(int status, Outcome outcome, string warning)
     {
@@ -285,26 +253,6 @@ public sealed class RequestVerdictTests : VisitedWorldTest
 
         Assert.Equal(outcome, release.Outcome);
         Assert.Matches(warning, release.Services[0].Warning);
-    }
-
-    [Fact]
-    public async Task VisitorsThatWereDiverted_CountForTheVerdict_WhateverTheirPages()
-    {
-        string[] pages = [.. Enumerable.Range(0, 30).Select(number => $"/page{number}")];
-        Visitors.Targets = pages;
-        Visitors.Answer = visit => visit.IsNew ? 500 : 200;
-        await World.DeployAsync(Routed("good:1"));
-        Visitors.Targets = [];
-        var started = await World.StartAsync(Routed("good:2"));
-        await World.PassAsync(10);
-        foreach (var burst in pages.Chunk(5))
-        {
-            Visitors.Targets = burst;
-            await World.PassAsync(1);
-        }
-
-        Visitors.Targets = [];
-        Assert.Equal(Outcome.RolledBack, (await World.EndAsync(started)).Outcome);
     }
 
     [Fact]
@@ -347,7 +295,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
         var release = await World.EndAsync(started);
 
         Assert.Equal(Outcome.Succeeded, release.Outcome);
-        Assert.Equal("the site was failing before the release began", release.Services[0].UntestedReason);
+        Assert.Contains("was failing before the release too", release.Services[0].Warning);
         Assert.Contains("requests have failed", release.Services[0].Warning);
     }
 
@@ -442,36 +390,6 @@ public sealed class RequestVerdictTests : VisitedWorldTest
         Assert.All(Visitors.Log.TakeLast(9), entry => Assert.Equal(Visitors.Maintenance, entry.Answer));
     }
 
-    [Theory]
-    [InlineData(10_000, Outcome.RolledBack, "pages that worked are down")]
-    [InlineData(45, Outcome.Succeeded, "^$")]
-    [InlineData(0, Outcome.Succeeded, "the project is in maintenance")]
-    public async Task MaintenanceOfTheProject_SuspendsAFailingVerdict(int seconds, Outcome outcome, string text)
-    {
-        var targets = Visitors.Targets;
-        Visitors.Answer = visit => visit.IsNew && visit.Age < seconds ? 503 : 200;
-        await World.DeployAsync(Routed("good:1"));
-        var started = await World.StartAsync(Routed("good:2"));
-        while (!Visitors.Log[^1].Visit.IsNew)
-        {
-            await World.PassAsync(1);
-        }
-
-        await SwitchAsync(isOn: true);
-        Visitors.Targets = [];
-        await World.PassAsync(400);
-        await SwitchAsync(isOn: false);
-        await World.PassAsync(10);
-        Visitors.Targets = targets;
-        var release = await World.EndAsync(started);
-
-        Assert.Equal(outcome, release.Outcome);
-        Assert.Matches(text, release.Reason + release.Services[0].Warning);
-
-        Task SwitchAsync(bool isOn) => new MaintenanceSwitch(World.Store, World.Time)
-            .SetAsync(new() { Stack = Stack, IsOn = isOn }, TestContext.Current.CancellationToken);
-    }
-
     [Fact]
     public async Task RouteThatLosesItsPages_IsWarnedOf_WithTheProxysOwn404s()
     {
@@ -527,39 +445,6 @@ public sealed class RequestVerdictTests : VisitedWorldTest
         Assert.Equal(expected, (await World.EndAsync(started)).Outcome);
     }
 
-    [Fact]
-    public async Task TooFewRequests_LeaveItUntested_AndTheNextIsComparedWithTheOneBefore()
-    {
-        await World.DeployAsync(Routed("good:1"));
-        Visitors.Targets = [];
-        var release = await World.DeployAsync(Routed("good:2"));
-        Assert.Equal(Outcome.Succeeded, release.Outcome);
-        Assert.Contains("0 of the 10 requests", release.Services[0].UntestedReason);
-        Assert.InRange(SecondsOf(release), 30, 36);
-
-        var started = await World.StartAsync(Routed("good:3"));
-        await World.PassAsync(10);
-        Visitors.Targets = ["/"];
-        Visitors.Answer = visit => visit.Image == "good:3" ? 500 : 200;
-        Assert.Equal(Outcome.RolledBack, (await World.EndAsync(started)).Outcome);
-    }
-
-    [Theory]
-    [InlineData(9, Outcome.Succeeded)]
-    [InlineData(10, Outcome.RolledBack)]
-    public async Task TenRequests_AreEnough(int count, Outcome expected)
-    {
-        await World.DeployAsync(Routed("good:1"));
-        Visitors.Targets = [];
-        var started = await World.StartAsync(Routed("good:2"));
-        await World.PassAsync(10);
-        Visitors.Answer = _ => 500;
-        Visitors.Targets = ["/"];
-        await World.PassAsync(count);
-        Visitors.Targets = [];
-        Assert.Equal(expected, (await World.EndAsync(started)).Outcome);
-    }
-
     [Theory]
     [InlineData(1, true)]
     [InlineData(15, false)]
@@ -603,16 +488,6 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     }
 
     [Fact]
-    public async Task FirstReleaseThatFails_AndPagesThatAreGone_AreWarnedOf()
-    {
-        Visitors.Answer = _ => 500;
-        Assert.Contains("requests have failed", (await World.DeployAsync(Routed("good:0"))).Services[0].Warning);
-
-        Visitors.Answer = visit => visit.IsNew ? 404 : 200;
-        Assert.Contains("got a 4xx status", (await UpdateAsync()).Services[0].Warning);
-    }
-
-    [Fact]
     public async Task AttemptedFixOfAFailedRelease_IsComparedWithTheLastGoodOne()
     {
         Visitors.Answer = visit => visit.IsNew ? 500 : 200;
@@ -626,43 +501,6 @@ public sealed class RequestVerdictTests : VisitedWorldTest
         Visitors.Targets = ["/", "/a", "/b", "/c", "/d", "/up"];
         Visitors.Answer = visit => visit is { IsNew: true, Target: not "/up" } ? 500 : 200;
         Assert.Equal(Outcome.RolledBack, (await UpdateAsync()).Outcome);
-    }
-
-    [Theory]
-    [InlineData(500, 20, 45)]
-    [InlineData(502, 300, 320)]
-    public async Task BackendThatBreaksTheSite_FailsTheRelease_WhichNamesTheRollback(int status, int min, int max)
-    {
-        Visitors.Answer = _ => World.Images("api").Contains("good:2", StringComparison.Ordinal) ? status : 200;
-        await World.DeployAsync(Routed("good:1"), Spec("api", "good:1"));
-
-        var release = await World.DeployAsync(Routed("good:1"), Spec("api", "good:2"));
-
-        Assert.Equal(Outcome.Failed, release.Outcome);
-        Assert.InRange(SecondsOf(release), min, max);
-        Assert.Matches("^shop_web: 3 of 3 pages .*nothing is rolled back, because .*rollback shop", release.Reason);
-        Assert.Equal(Outcome.Failed, (await World.DeployAsync(Routed("good:1"), Spec("api", "good:2"))).Outcome);
-
-        var rollback = await World.RollBackAsync();
-        Assert.Equal((Outcome.Succeeded, 1UL), (rollback.Outcome, rollback.RollbackTo));
-        Assert.Empty(ReleaseProblems.Of(World.View, Stack, World.Time.GetUtcNow()).Symptoms);
-    }
-
-    [Fact]
-    public async Task ReleaseWithoutVisitors_DoesNotClearAFailedSite()
-    {
-        Visitors.Answer = _ => World.Images("api") == "good:1" ? 200 : 500;
-        await World.DeployAsync(Routed("good:1"), Spec("api", "good:1"));
-        await World.DeployAsync(Routed("good:1"), Spec("api", "good:2"));
-        var targets = Visitors.Targets;
-        Visitors.Targets = [];
-
-        var unvisited = await World.DeployAsync(Routed("good:1"), Spec("api", "good:3"));
-        Visitors.Targets = targets;
-        await World.PassAsync(60);
-
-        Assert.Contains(unvisited.Services, entry => entry.UntestedReason.Contains("no request"));
-        Assert.Equal(Outcome.Failed, (await World.DeployAsync(Routed("good:1"), Spec("api", "good:4"))).Outcome);
     }
 
     [Fact]
@@ -688,15 +526,6 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     }
 
     [Fact]
-    public async Task RouteOptionThatBrings404s_IsWarnedOf()
-    {
-        await World.DeployAsync(Routed("good:1"));
-        var started = await World.StartAsync(Web("good:1", Label("swarmorleans.route", "shop.internal:80,sticky")));
-        Visitors.Answer = _ => 404;
-        Assert.Contains("got a 4xx status", (await World.EndAsync(started)).Services[0].Warning);
-    }
-
-    [Fact]
     public async Task Label_TurnsItOff()
     {
         Visitors.Answer = visit => visit.IsNew ? 500 : 200;
@@ -717,6 +546,35 @@ public sealed class RequestVerdictTests : VisitedWorldTest
 
         Assert.Null((await World.StartAsync(Routed("good:1"))).Release);
         Assert.Empty(ReleaseProblems.Of(World.View, Stack, World.Time.GetUtcNow()).Symptoms);
+    }
+
+    [Theory]
+    [InlineData("/", 404, Outcome.RolledBack)]
+    [InlineData("/cart", 404, Outcome.Succeeded)]
+    [InlineData("/cart", 403, Outcome.Succeeded)]
+    [InlineData("/cart", 400, Outcome.RolledBack)]
+    [InlineData("/", 401, Outcome.Succeeded)]
+    [InlineData("/", 429, Outcome.Succeeded)]
+    public async Task RefusalsOfVisitors_CountAsTheyDoForTheTest(string target, int status, Outcome outcome)
+    {
+        Visitors.AreTestsAnswered = false;
+        Visitors.Targets = [target];
+        Visitors.Answer = visit => visit.IsNew ? status : 200;
+        Assert.Equal(outcome, (await UpdateAsync()).Outcome);
+    }
+
+    [Fact]
+    public async Task BusyPageThatMostlyFails_BesideTwoThatWork_DelaysTheVerdictBy20Seconds()
+    {
+        var turn = 0;
+        Visitors.Targets = ["/", "/about", .. Enumerable.Repeat("/items/#", 20)];
+        Visitors.Answer = visit => visit is { IsNew: true, Target: ['/', 'i', ..] } && ++turn % 5 > 0 ? 500 : 200;
+
+        var release = await UpdateAsync();
+
+        Assert.Equal(Outcome.Succeeded, release.Outcome);
+        Assert.InRange(SecondsOf(release), 20, 30);
+        Assert.Contains("requests have failed", release.Services[0].Warning);
     }
 
     private static bool IsAmong(string targets, Visit visit) => targets.Split(' ').Contains(visit.Target);

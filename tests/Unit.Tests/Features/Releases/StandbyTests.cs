@@ -10,7 +10,12 @@ public sealed class StandbyTests : VisitedWorldTest
 {
     private const int RequestsPerSecond = 21;
 
-    public StandbyTests() => Visitors.Targets = [.. Enumerable.Repeat(Visitors.Targets, 7).SelectMany(each => each)];
+    // The home page passes the swarm's test, so only visitors find the errors.
+    public StandbyTests()
+    {
+        Visitors.Targets = [.. Enumerable.Repeat(Visitors.Targets, 7).SelectMany(each => each)];
+        Visitors.AreTestsAnswered = false;
+    }
 
     private List<SwarmTask> Standbys =>
         [.. World.View.All<SwarmTask>().Where(task => task is { IsStandby: true, DesiredState: TaskState.Running })];
@@ -22,7 +27,7 @@ public sealed class StandbyTests : VisitedWorldTest
     {
         await World.DeployAsync(Routed("good:1", replicas));
         var started = await World.StartAsync(Routed("good:2", replicas));
-        await World.PassAsync(28);
+        await World.PassAsync((3 * (int)replicas) + 3);
 
         Assert.Equal("good:1", Assert.Single(Standbys).Spec.Container.Image);
         Assert.Equal((int)replicas, World.Serving("web").Count);
@@ -68,12 +73,23 @@ public sealed class StandbyTests : VisitedWorldTest
     }
 
     [Fact]
+    public async Task Standby_EndsAtItsOwnVerdict_WhileTheReleaseGoesOn()
+    {
+        await World.DeployAsync(Routed("good:1"), Spec("worker", "good"));
+        await World.StartAsync(Routed("good:2"), Spec("worker", "deaf"));
+        await World.PassAsync(15);
+        Assert.Equal(Outcome.Running, World.History[^1].Outcome);
+        Assert.Empty(Standbys);
+        Assert.Equal("good:2", World.Images("web"));
+    }
+
+    [Fact]
     public async Task Label_TurnsItOff()
     {
         var off = Label(RequestVerdicts.StandbyLabel, "false");
         await World.DeployAsync(Web("good:1", off));
         await World.StartAsync(Web("good:2", off));
-        await World.PassAsync(15);
+        await World.PassAsync(6);
         Assert.Empty(Standbys);
     }
 
@@ -104,7 +120,7 @@ public sealed class StandbyTests : VisitedWorldTest
     {
         await World.DeployAsync(Reserving(Routed("good:1")));
         var started = await World.StartAsync(Reserving(Routed("good:2")));
-        await World.PassAsync(10);
+        await World.PassAsync(5);
         Assert.Single(Standbys);
 
         await World.UpdateAsync("web", spec => spec.Replicated.Replicas = 2);
@@ -124,7 +140,7 @@ public sealed class StandbyTests : VisitedWorldTest
     {
         await World.DeployAsync(Routed("good:1"));
         await World.StartAsync(Routed("good:2"));
-        await World.PassAsync(10);
+        await World.PassAsync(5);
         Assert.Single(Standbys);
 
         await World.StopAsync("web");
@@ -154,7 +170,7 @@ public sealed class StandbyTests : VisitedWorldTest
     {
         await World.DeployAsync(Routed("good:1"));
         var good = Assert.Single(World.Serving("web")).Id;
-        Assert.Equal(Outcome.RolledBack, (await World.DeployAsync(Routed("crash12:2"))).Outcome);
+        Assert.Equal(Outcome.RolledBack, (await World.DeployAsync(Routed("crash3:2"))).Outcome);
         Assert.Equal(good, Assert.Single(World.Serving("web")).Id);
     }
 }

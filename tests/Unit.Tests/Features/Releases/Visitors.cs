@@ -16,6 +16,7 @@ internal sealed class Visitors
     public const int Truncates = -3;
     public const int AnswersLate = -4;
     public const int Maintenance = -5;
+    public const int Loops = -6;
 
     private const int LateSeconds = 8;
 
@@ -29,6 +30,7 @@ internal sealed class Visitors
         _world = world;
         _proxy = new ProxyState(world.Time);
         world.Visit = Step;
+        world.Probes.Answer = visit => AreTestsAnswered ? Answer(visit) : 200;
         var config = new IngressConfig { Id = IngressConfig.RowId, Spec = new IngressSpec { Enabled = true } };
         world.Commit(new StoreTransaction().Create(config));
     }
@@ -43,6 +45,9 @@ internal sealed class Visitors
 
     /// <summary>The host of each target.</summary>
     public Func<string, string> Host { get; set; } = _ => "shop.internal";
+
+    /// <summary>If false, the swarm's tests get 200 whatever the visitors get.</summary>
+    public bool AreTestsAnswered { get; set; } = true;
 
     public int TimeoutSeconds { get; set; } = 3;
 
@@ -66,7 +71,8 @@ internal sealed class Visitors
             Send(target.Replace("#", $"{_turn}", StringComparison.Ordinal), Host(target));
         }
 
-        return id => new ReportedRequests(IsProxyReachable ? _proxy.Routes.RecentRequestsOf(id) : [], IsProxyReachable);
+        return id => new ReportedRequests(
+            IsProxyReachable ? _proxy.Routes.RecentRequestsOf(id) : [], _world.Time.GetUtcNow(), IsProxyReachable);
     }
 
     private void Send(string line, string host)
@@ -109,7 +115,7 @@ internal sealed class Visitors
     {
         if (answer == Closes)
         {
-            request.End(Failure.Unanswered("closed"), hasUnreadBody: false);
+            request.End(Failure.Unanswered("closed"));
             return;
         }
 
@@ -117,16 +123,18 @@ internal sealed class Visitors
         {
             Truncates => 200,
             Maintenance => 503,
+            Loops => 301,
             _ => answer,
         };
         request.ResponseOutcome = answer switch
         {
             Maintenance => Outcome.Deferred,
+            Loops => Outcome.Failed,
             302 => Outcome.Redirected,
             _ => null,
         };
         request.Answer();
-        request.End(answer == Truncates ? Failure.BadGateway("closed") : null, hasUnreadBody: false);
+        request.End(answer == Truncates ? Failure.BadGateway("closed") : null);
     }
 
     private bool TryEnd(TrackedRequest request, bool isAnswered)
@@ -137,7 +145,7 @@ internal sealed class Visitors
         }
 
         request.Status = isAnswered ? 200 : 0;
-        request.End(isAnswered ? null : Failure.ClientLeft, hasUnreadBody: false);
+        request.End(isAnswered ? null : Failure.ClientLeft);
         return true;
     }
 }
@@ -146,4 +154,7 @@ internal sealed class Visitors
 internal sealed record Visit(string Image, string Target, double Age)
 {
     public bool IsNew => Image != "good:1";
+
+    /// <summary>The swarm has sent it, and no visitor.</summary>
+    public bool IsTest { get; init; }
 }

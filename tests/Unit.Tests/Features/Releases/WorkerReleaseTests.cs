@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Services;
 using static SwarmOrleans.Tests.Unit.Releases.ReleaseWorld;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 
@@ -22,6 +23,17 @@ public sealed class WorkerReleaseTests() : VisitedWorldTest(new LastingContainer
         Assert.InRange(World.Containers!.StartsOf("worker").Count, 5, 200);
     }
 
+    [Theory]
+    [InlineData("done2:1", true)]
+    [InlineData("done20:1", false)]
+    public async Task WorkerThatKeepsExitingWithinSeconds_IsAProblem(string image, bool isProblem)
+    {
+        await World.DeployAsync(Spec("worker", image));
+        await World.PassAsync(100);
+        var problems = ServiceProblems.Of(World.View, World.Service("worker"), null, World.Time.GetUtcNow());
+        Assert.Equal(isProblem, problems.Symptoms.Any(symptom => symptom.Kind == "quick-exits"));
+    }
+
     [Fact]
     public async Task WorkerThatAnotherDependsOn_IsWarnedOf()
     {
@@ -43,7 +55,7 @@ public sealed class WorkerReleaseTests() : VisitedWorldTest(new LastingContainer
     public async Task CrashAfterItsOwnMonitor_CountsWhileTheReleaseRuns()
     {
         await World.DeployAsync(Routed("good:1"), Spec("worker", "good:1"));
-        var release = await World.DeployAsync(Routed("good:2"), Spec("worker", "crash20:2"));
+        var release = await World.DeployAsync(Routed("good30:2"), Spec("worker", "crash20:2"));
         Assert.NotEqual(Outcome.Succeeded, release.Outcome);
         Assert.StartsWith("shop_worker: ", release.Reason);
     }

@@ -31,16 +31,21 @@ public sealed class ReleaseCommandTests : ComposeTest
             StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("", true)]
-    [InlineData(", deploy: {labels: {swarmorleans.ready: '80'}}", false)]
-    public async Task UntestedService_IsAdvisedAReadinessCheck_UnlessItHasOne(string labels, bool isAdvised)
+    [Fact]
+    public void Rollback_NamesWhatGoesBackWithIt_AndWhatStays()
     {
-        Services($"web: {{image: 'app:1', restart: always{labels}}}");
-        EndWhenRead(ReleaseOutcome.Succeeded, untestedReason: "nobody came");
-        await DoAsync(WaitingUp);
-        Says("shop_web is untested: nobody came.", LastError);
-        Assert.Equal(isAdvised, LastError.Contains("swarmorleans.ready=", StringComparison.Ordinal));
+        var release = new Release
+        {
+            Services =
+            {
+                new ReleasedService { Name = "shop_db", StaysBecause = "it is stopped" },
+                new ReleasedService { Name = "shop_web", Outcome = ReleaseOutcome.RolledBack },
+                new ReleasedService { Name = "shop_jobs", Outcome = ReleaseOutcome.RolledBack, FollowsRollback = true },
+            },
+        };
+        Assert.Equal(
+            ["shop_db is not rolled back: it is stopped.", "shop_jobs was rolled back with the release."],
+            SwarmOrleans.Cli.Commands.Releases.ReleaseTexts.OfRollback(release));
     }
 
     [Fact]
@@ -106,17 +111,16 @@ public sealed class ReleaseCommandTests : ComposeTest
     [InlineData("--show-values: needs --dry-run", "service update web --show-values")]
     public Task BadInput_IsRefused(string message, string line) => FailsAsync(message, line.Split(' '));
 
-    private void EndWhenRead(ReleaseOutcome outcome, string reason = "", string untestedReason = "") =>
-        BeforeCall = method => method == "GetRelease" ? EndAsync(outcome, reason, untestedReason) : Task.CompletedTask;
+    private void EndWhenRead(ReleaseOutcome outcome, string reason = "") =>
+        BeforeCall = method => method == "GetRelease" ? EndAsync(outcome, reason) : Task.CompletedTask;
 
-    private Task EndAsync(ReleaseOutcome outcome, string reason, string untestedReason = "")
+    private Task EndAsync(ReleaseOutcome outcome, string reason)
     {
         var release = World.Store.Current.ReleasesOf("shop")[^1].Clone();
         release.Outcome = outcome;
         release.Reason = reason;
         release.Services[0].Outcome = outcome;
         release.Services[0].Reason = reason;
-        release.Services[0].UntestedReason = untestedReason;
         return World.CommitAsync(new StoreTransaction().Update(release));
     }
 }

@@ -8,10 +8,10 @@ using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 namespace SwarmOrleans.Orchestration.Releases;
 
 /// <summary>
-/// Fails a project's release in the history if a replica that it has changed crashes twice soon after its success
-/// (REL-17). Nothing is rolled back. Pure.
+/// Fails a project's release soon after its success, if its pages die or a replica that it has changed crashes twice
+/// (REL-17). Pure.
 /// </summary>
-public static class LateCrashes
+public static class LateFailures
 {
     /// <summary>What a release says of a service that must prove its recovery.</summary>
     public const string RecoveryNotice = "it has crashed repeatedly, so it must run for 3 minutes to succeed";
@@ -21,6 +21,9 @@ public static class LateCrashes
     /// <summary>Longer than the shorter one of two runs that have ended within the window.</summary>
     internal static readonly TimeSpan ProofOfRecovery = TimeSpan.FromMinutes(3);
 
+    /// <summary>A failure that begins this soon also rolls back the services that reach no data.</summary>
+    internal static readonly TimeSpan RollbackWindow = TimeSpan.FromSeconds(30);
+
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(5);
 
     // A dependency without a health check is back before it listens, and an attempt takes a while to fail.
@@ -29,7 +32,7 @@ public static class LateCrashes
     // A dependency on the same node is known to be down by then.
     private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(3);
 
-    /// <summary>Whether crashes can still change its outcome.</summary>
+    /// <summary>Whether failures can still change its outcome.</summary>
     public static bool AreWatched(Release release, DateTimeOffset now)
     {
         return release is { Outcome: Outcome.Succeeded, EndedAt: not null }
@@ -38,7 +41,7 @@ public static class LateCrashes
 
     /// <summary>A watched release as it is to be stored; null if it stays as it is.</summary>
     public static Release? Decide(
-        Release release, ReleaseSpecs specs, Func<string, ServiceInput> inputOf, DateTimeOffset now)
+        Release release, ReleaseSpecs specs, bool isLast, Func<string, ServiceInput> inputOf, DateTimeOffset now)
     {
         var next = release.Clone();
         foreach (var entry in next.Services.Where(IsChanged))
@@ -55,21 +58,34 @@ public static class LateCrashes
                 continue;
             }
 
-            var stack = specs.Services.Select(spec => spec.Spec.Annotations.Name);
-            var others = new OtherServices(
-                input, stack, release: null, SuccessOf(release), other => MayBeNeeded(release, other));
-            Judge(next, entry, input, crashed, others);
+            Judge(next, entry, input, crashed, OthersOf(release, specs, input));
         }
 
-        var failed = next.Services.Where(entry => entry.Outcome == Outcome.Failed).ToList();
-        if (failed.Count > 0)
+        if (isLast)
         {
-            next.Outcome = Outcome.Failed;
-            next.Reason = ReleaseJudge.ReasonOf(failed);
-            next.EndedAt = now.ToTimestamp();
+            NoteDeadPages(next, inputOf);
+        }
+
+        if (next.Services.FirstOrDefault(entry => entry.Outcome == Outcome.Failed) is { } cause)
+        {
+            var beganAt = cause.CrashedAt ?? inputOf(cause.ServiceId).Service!.RequestVerdict.FailingSince;
+            var isEarly = isLast && beganAt?.ToDateTimeOffset() <= SuccessOf(release) + RollbackWindow;
+            if (isEarly)
+            {
+                new WholeRollback(next, specs, inputOf).BeginLate(cause);
+            }
+
+            Fail(next, now);
         }
 
         return next.Equals(release) ? null : next;
+    }
+
+    /// <summary>How the rest of the stack has stood since the release's success.</summary>
+    internal static OtherServices OthersOf(Release release, ReleaseSpecs specs, ServiceInput input)
+    {
+        var stack = specs.Services.Select(spec => spec.Spec.Annotations.Name);
+        return new OtherServices(input, stack, release: null, SuccessOf(release), other => MayBeNeeded(release, other));
     }
 
     /// <summary>Notes the crashes so far in a release that is not stored yet, if it has succeeded.</summary>
@@ -79,6 +95,41 @@ public static class LateCrashes
         {
             Ignore(release, entry, inputOf(entry.ServiceId));
         }
+    }
+
+    private static void NoteDeadPages(Release release, Func<string, ServiceInput> inputOf)
+    {
+        release.Services.AddRange(new SiteOutcomes(release, inputOf).Failures);
+        foreach (var entry in release.Services.Where(entry => entry.Outcome == Outcome.Succeeded))
+        {
+            if (inputOf(entry.ServiceId).Service is { } service && RequestVerdicts.HasFailed(service))
+            {
+                entry.Outcome = Outcome.Failed;
+                entry.Reason = service.RequestVerdict.Reason;
+            }
+        }
+    }
+
+    // A release that goes back runs again, until the judge has the outcome of that.
+    private static void Fail(Release release, DateTimeOffset now)
+    {
+        if (release.Services.Any(entry => entry.GoesBack))
+        {
+            release.Outcome = Outcome.Running;
+            release.EndedAt = null;
+            return;
+        }
+
+        var failed = release.Services.Where(entry => entry.Outcome == Outcome.Failed).ToList();
+        var rollback = release.Number > 1 ? $", or run \"swarmctl stack rollback {release.Stack}\"" : "";
+        foreach (var entry in failed)
+        {
+            entry.Reason += $"; the release had succeeded, and nothing is rolled back; deploy a fix{rollback}";
+        }
+
+        release.Outcome = Outcome.Failed;
+        release.Reason = ReleaseJudge.ReasonOf(failed);
+        release.EndedAt = now.ToTimestamp();
     }
 
     private static bool IsChanged(ReleasedService entry) =>
@@ -113,9 +164,7 @@ public static class LateCrashes
         {
             entry.Outcome = Outcome.Failed;
             entry.FailedTaskId = crashed.Id;
-            var rollback = release.Number > 1 ? $", or run \"swarmctl stack rollback {release.Stack}\"" : "";
-            entry.Reason = $"{TaskFailures.Describe(crashed)}, for the second time since the release had succeeded; "
-                + $"nothing is rolled back after a success; deploy a fix{rollback}";
+            entry.Reason = $"{TaskFailures.Describe(crashed)}, for the second time within five minutes";
         }
     }
 

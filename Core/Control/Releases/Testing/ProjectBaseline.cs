@@ -1,0 +1,118 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Orchestration.Objects;
+using SwarmOrleans.Orchestration.Releases;
+using SwarmOrleans.Orchestration.Slots;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.Releases;
+
+/// <summary>What a project's tasks answer before a release changes anything (REL-18, REL-20).</summary>
+internal sealed class ProjectBaseline
+{
+    private static readonly TimeSpan PageTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<string, TestedPage[]> _pages = [];
+    private readonly HashSet<string> _backends = [];
+
+    /// <summary>For a release that is only tried, or cannot be tested.</summary>
+    public static ProjectBaseline None { get; } = new();
+
+    /// <param name="before">The present state.</param>
+    /// <param name="after">The state after a trial of the deployment.</param>
+    /// <param name="stack">The project's name.</param>
+    /// <param name="probes">Null for a manager without agents.</param>
+    /// <param name="cancellationToken">Cancels the questions.</param>
+    public static async Task<ProjectBaseline> RecordAsync(
+        StoreView before, StoreView after, string stack, ITaskProbes? probes, CancellationToken cancellationToken)
+    {
+        var isNew = after.ReleasesOf(stack) is [.., var release] && before.Find<Release>(release.Id) is null;
+        if (probes is null || !isNew || !CanTest(before))
+        {
+            return None;
+        }
+
+        var specs = after.Find<ReleaseSpecs>(after.ReleasesOf(stack)[^1].Id)!;
+        var services = specs.Services.Select(released => after.Find<Service>(released.ServiceId)!).ToList();
+        var sites = services.FindAll(RequestVerdicts.IsJudged);
+        var pages = sites.ConvertAll(site => Task.WhenAll(TestedPages.Of(site.Spec).Select(p => AskAsync(site, p))));
+        var dependencies = ChangedDependenciesOf(sites, before, after).ToList();
+        var answers = await Task.WhenAll(dependencies.Select(AnswersRequestsAsync));
+        var baseline = new ProjectBaseline();
+        baseline._backends.UnionWith(dependencies.Where((_, index) => answers[index]).Select(NameOf));
+        foreach (var (site, tested) in sites.Zip(await Task.WhenAll(pages)))
+        {
+            baseline._pages[NameOf(site)] = tested;
+        }
+
+        return baseline;
+
+        async Task<TestedPage> AskAsync(Service site, RoutedPage page)
+        {
+            var proxy = before.IngressConfig!.Spec;
+            var tested = new TestedPage { Url = page.UrlOn(proxy) };
+            if (FindPredecessor(before, site, page, stack) is var (task, earlier))
+            {
+                tested.Baseline = await probes.GetAsync(task, earlier.UrlOn(proxy), PageTimeout, cancellationToken);
+            }
+
+            return tested;
+        }
+
+        async Task<bool> AnswersRequestsAsync(Service service) =>
+            ServingTaskOf(before, service.Id) is { } task && await probes.AnswersRequestsAsync(task, cancellationToken);
+    }
+
+    /// <summary>Empty if the service cannot be tested.</summary>
+    public IReadOnlyList<TestedPage> PagesOf(Service service) => _pages.GetValueOrDefault(NameOf(service), []);
+
+    public bool IsBackend(Service service) => _backends.Contains(NameOf(service));
+
+    private static string NameOf(Service service) => service.Spec.Annotations.Name;
+
+    private static bool CanTest(StoreView view) =>
+        RequestDecisions.AreMade(view)
+        && RequestVerdicts.ManagersCanTest(view.Nodes.WithRole(NodeRole.Manager))
+        && view.All<Node>().Any(node => RequestDecisions.CanTest(view, node));
+
+    // The oldest task has the version before a rollout that is still under way.
+    private static SwarmTask? ServingTaskOf(StoreView view, string serviceId) => view.Tasks.OfService(serviceId)
+        .Where(task => TaskPhases.Of(task, view.Find<Node>(task.NodeId)) == SlotPhase.Ready && task.IsServing())
+        .MinBy(task => (task.SpecVersion?.Index, task.Id));
+
+    // The task that serves the page now. After a change of the host name, it serves the same path on the old host.
+    private static (SwarmTask Task, RoutedPage Page)? FindPredecessor(
+        StoreView view, Service site, RoutedPage page, string stack)
+    {
+        var holder = view.Services.HoldingKey(StoreKeys.Route(page.Route.Name))
+            .FirstOrDefault(other => StackLabels.BelongsTo(stack, other.Spec.Annotations));
+        var routes = (holder ?? view.Find<Service>(site.Id))?.Spec.ForwardedRoutes().ToList() ?? [];
+        var route = routes.Find(route => route.Name == page.Route.Name)
+            ?? routes.Find(old => old.Path == page.Route.Path && site.Spec.Routes.All(next => next.Name != old.Name));
+        if (route is null || ServingTaskOf(view, holder?.Id ?? site.Id) is not { } task)
+        {
+            return null;
+        }
+
+        var host = route.Host == page.Route.Host ? page.Host : TestedPages.HostOf(route);
+        return (task, new RoutedPage(route, host, page.Target));
+    }
+
+    // An agent of the earlier version cannot wait for any port.
+    private static IEnumerable<Service> ChangedDependenciesOf(List<Service> sites, StoreView before, StoreView after)
+    {
+        if (before.All<Node>().Any(node => node.Level() == ProtocolLevels.Oldest))
+        {
+            return [];
+        }
+
+        var inputs = sites.Select(site => ReleaseDecisions.InputOf(after, site.Id, RandomIdSource.Secure, default));
+        return inputs.SelectMany(input => TransitiveDependencies.Of(input, input.Service!))
+            .DistinctBy(service => service.Id)
+            .Where(BackendRules.MayBeBackend)
+            .Where(IsChanged);
+
+        bool IsChanged(Service next) =>
+            before.Find<Service>(next.Id) is { } stored && !RolloutRules.HaveSameTasks(stored.Spec, next.Spec);
+    }
+}
