@@ -43,6 +43,16 @@ public sealed class SupervisorTests : IDisposable
     }
 
     [Fact]
+    public void Standby_IsNeverRestarted()
+    {
+        Start();
+        _runner.Update(new SwarmTask(_runner.Assigned) { IsStandby = true });
+        _container.Exit(1);
+        Pass(60);
+        Assert.Equal((TaskState.Failed, 1UL), (_runner.Status.State, Lifecycle.Starts));
+    }
+
+    [Fact]
     public void Crash_IsRestartedWithBackoff_WithoutAManager()
     {
         Start();

@@ -9,7 +9,7 @@ namespace SwarmOrleans.Orchestration.Releases;
 /// <summary>What is wrong with a routed service at one moment, however long that has been so.</summary>
 internal sealed record SiteFinding(Evidence Evidence, string Reason = "", bool FailsTest = false);
 
-/// <summary>Turns the swarm's tests and the visitors' requests into a <see cref="SiteFinding"/> (REL-14). Pure.</summary>
+/// <summary>Finds what the swarm's tests and the visitors' requests show to be wrong (REL-14). Pure.</summary>
 internal sealed class SiteEvidence(Workspace work, SiteReports reports, Func<OtherServices> assessOthers)
 {
     // A dependency without a check counts as ready before it listens.

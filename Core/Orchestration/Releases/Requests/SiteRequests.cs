@@ -47,7 +47,7 @@ internal sealed class SiteRequests
         // Nobody knows how long the requests of a renamed service usually wait.
         var inherited = pages.Where(group => group.Outcome is not (Outcome.Unanswered or Outcome.Pending));
         working.UnionWith(verdict.InheritsRoute ? inherited.Select(group => group.Path) : []);
-        Judged = WorseAnswers.MarkIn(pages.FindAll(group => working.Contains(group.Path)), _earlier);
+        Judged = WorseAnswers.MarkIn(pages.FindAll(group => working.Contains(group.Path)), Before);
         Pages = new SitePages(Judged);
         EarlierFailsToo = !verdict.IsUnchanged && new SitePages(_earlier.Where(IsOfFailingPage)).AreFailing;
 

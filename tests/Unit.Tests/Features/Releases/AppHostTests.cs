@@ -68,6 +68,15 @@ public sealed class AppHostTests
         Assert.Equal("good", _world.Images("web"));
     }
 
+    [Theory]
+    [InlineData("80/health", false)]
+    [InlineData("80 optional", true)]
+    public async Task ReadinessCheck_IsEnforcedFromTheFirstRelease_UnlessItIsOptional(string label, bool isOptional)
+    {
+        await _world.DeployAsync(Labelled("web", "good", "ready", label));
+        Assert.Equal(isOptional, _world.Serving("web").Single().Readiness.IsOptional);
+    }
+
     [Fact]
     public async Task NewLabels_RestartNothing_AndOnlyANewServiceGetsTheDefaultBackup()
     {
@@ -78,7 +87,7 @@ public sealed class AppHostTests
         await _world.DeployAsync(web, Labelled("db", "good", "backup-default", "off"));
         await _world.DeployAsync(web, Labelled("db", "good:2", "backup-default", "off"));
 
-        Assert.Equal(first, _world.Serving("web").Single(task => task.Readiness.IsOptional).Id);
+        Assert.Equal(first, _world.Serving("web").Single().Id);
         Assert.DoesNotContain(BackupNames.ModeLabel, _world.Service("web").Spec.Annotations.Labels.Keys);
         Assert.Equal("off", _world.Service("db").Spec.Annotations.Labels[BackupNames.ModeLabel]);
     }

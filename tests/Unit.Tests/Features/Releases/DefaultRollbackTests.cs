@@ -181,9 +181,9 @@ public sealed class DefaultRollbackTests
 
     [Theory]
     [InlineData("crash0:2", "good:1", false, 15)]
-    [InlineData("crash0:2", "good12:2", true, 50)]
+    [InlineData("crash0:2", "good12:2", true, 60)]
     [InlineData("crash0:2", "good12:2", false, 320)]
-    [InlineData("crash20:2", "good12:2", false, 340)]
+    [InlineData("crash3:2", "good12:2", false, 340)]
     public async Task CrashLoop_IsStillRolledBack(string image, string store, bool hasCheck, int maxSeconds)
     {
         await _world.DeployAsync(Database("good:1"), Routed("good:1").After("db"));
@@ -220,7 +220,7 @@ public sealed class DefaultRollbackTests
     {
         await _world.DeployAsync(Spec("worker", "good:1"), Routed("good:1"));
         var release = await _world.DeployAsync(Spec("worker", "crash0:2"), Routed("crash0:2"));
-        Assert.Equal([Outcome.RolledBack, Outcome.Failed], release.Services.Select(entry => entry.Outcome));
+        Assert.Equal([Outcome.RolledBack, Outcome.RolledBack], release.Services.Select(entry => entry.Outcome));
         Assert.InRange(SecondsOf(release), 0, 20);
     }
 

@@ -59,14 +59,15 @@ public sealed class ReleaseOutcomeTests
     }
 
     [Theory]
+    [InlineData("crash3:2", Outcome.RolledBack)]
     [InlineData("crash10:2", Outcome.RolledBack)]
-    [InlineData("crash28:2", Outcome.RolledBack)]
-    [InlineData("crash40:2", Outcome.Succeeded)]
-    public async Task RoutedService_IsMonitoredForThirtySeconds(string image, Outcome outcome)
+    [InlineData("crash40:2", Outcome.Failed)]
+    [InlineData("crash200:2", Outcome.Succeeded)]
+    public async Task RoutedService_ThatCrashes_IsRolledBackOnlyAtFirst(string image, Outcome outcome)
     {
         await _world.DeployAsync(Routed("good:1"));
         await _world.DeployAsync(Routed(image));
-        await _world.PassAsync(30);
+        await _world.PassAsync(120);
         Assert.Equal(outcome, _world.History[^1].Outcome);
     }
 
@@ -109,7 +110,7 @@ public sealed class ReleaseOutcomeTests
     }
 
     [Theory]
-    [InlineData("crash10:1", "a new task has failed with exit status 1, and keeps failing")]
+    [InlineData("crash3:1", "a new task has failed with exit status 1, and keeps failing")]
     [InlineData("missing:1", "its tasks cannot start")]
     [InlineData("deaf:1", "a task was not ready within the progress deadline of 300 s")]
     public async Task FailedFirstRelease_RemovesNothing(string image, string reason)
@@ -168,8 +169,8 @@ public sealed class ReleaseOutcomeTests
     [Fact]
     public async Task SameDeploymentAfterAFailure_IsJudgedAgain()
     {
-        await _world.DeployAsync(Routed("crash10:1"));
-        var retry = await _world.DeployAsync(Routed("crash10:1"));
+        await _world.DeployAsync(Routed("crash3:1"));
+        var retry = await _world.DeployAsync(Routed("crash3:1"));
         Assert.Equal((2UL, Outcome.Failed), (retry.Number, retry.Outcome));
     }
 
@@ -191,9 +192,9 @@ public sealed class ReleaseOutcomeTests
     public async Task LaterDeployment_SupersedesTheRelease_AndAnswersForItsRollout()
     {
         await _world.DeployAsync(Spec("db", "good:1"), Routed("good:1"));
-        await _world.StartAsync(Spec("db", "good:1"), Routed("crash20:2"));
-        await _world.PassAsync(5);
-        var third = await _world.DeployAsync(Spec("db", "good:3"), Routed("crash20:2"));
+        await _world.StartAsync(Spec("db", "good:1"), Routed("crash4:2"));
+        await _world.PassAsync(3);
+        var third = await _world.DeployAsync(Spec("db", "good:3").WithData(), Routed("crash4:2"));
         var second = _world.History[1];
         Assert.Equal((Outcome.Superseded, "release 3 has taken its place"), (second.Outcome, second.Reason));
         Assert.Equal((Outcome.RolledBack, "good:1"), (third.Outcome, _world.Images("web")));
@@ -238,7 +239,7 @@ public sealed class ReleaseOutcomeTests
     public async Task ImagesVolumeBelowAMount_GetsAWarning()
     {
         var started = await _world.StartAsync(Routed("good:1"));
-        await _world.PassAsync(15);
+        await _world.PassAsync(4);
         var task = _world.Serving("web").Single().Clone();
         task.Status.NestedVolumes.Add("/data/db");
         _world.Commit(new StoreTransaction().Update(task));

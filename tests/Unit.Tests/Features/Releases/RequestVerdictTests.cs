@@ -63,7 +63,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     {
         Visitors.Answer = visit => visit.IsNew && visit.Age < 200 ? answer : 200;
 
-        var release = await UpdateAsync(Label(RequestVerdicts.StandbyLabel, "false"));
+        var release = await UpdateAsync(spec => spec.Task.Project.ContainerName = "web");
 
         Assert.Equal(outcome, release.Outcome);
     }
@@ -134,7 +134,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
         await World.DeployAsync(Routed("good:1", 7));
         var started = await World.StartAsync(Routed("good:2", 7));
         await World.PassAsync(18);
-        Assert.InRange(World.Serving("web").Count(task => task.Spec.Container.Image == "good:1"), 5, 6);
+        Assert.Equal(7, World.Serving("web").Count(task => task.Spec.Container.Image == "good:1"));
 
         await World.UpdateAsync("web", spec => spec.Replicated.Replicas = 8);
         Assert.Equal(Outcome.RolledBack, (await World.EndAsync(started)).Outcome);
@@ -149,6 +149,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     [InlineData("/.env", "/", 404)]
     public async Task OneBadUrlOrAScanner_IsOnlyAWarning(string bad, string good, int before)
     {
+        Visitors.AreTestsAnswered = false;
         Visitors.Targets = [good, .. Enumerable.Repeat(bad, 50)];
         Visitors.Answer = visit => (visit.Target == good, visit.IsNew) switch
         {
@@ -227,7 +228,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     }
 
     [Theory]
-    [InlineData(5, "^$")]
+    [InlineData(2, "^$")]
     [InlineData(1000, "requests for static files got a 4xx status")]
     public async Task StaticFilesThatStayMissing_AreWarnedOf(int seconds, string warning)
     {
@@ -276,6 +277,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     [InlineData(Visitors.AnswersLate, 500, 3, Outcome.RolledBack)]
     public async Task LongPolls_MayWaitAsLongAsBefore(int before, int after, int timeout, Outcome expected)
     {
+        Visitors.AreTestsAnswered = false;
         Visitors.TimeoutSeconds = timeout;
         Visitors.Answer = visit => visit.IsNew ? after : before;
         Assert.Equal(expected, (await UpdateAsync()).Outcome);
@@ -285,6 +287,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     public async Task SiteThatWasAlreadyFailing_GetsItsRelease_WithAWarning()
     {
         await World.DeployAsync(Routed("good:1"));
+        await World.PassAsync(300);
         Visitors.Answer = _ => 500;
         Visitors.Targets = ["/", "/cart"];
         await World.PassAsync(10);
@@ -433,8 +436,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
         Visitors.Answer = _ => 500;
         if (isInSwarm)
         {
-            // The managers notice it late, as they do a dead machine.
-            await World.PassAsync(35);
+            await World.PassAsync(15);
             await World.UpdateAsync("db", spec => spec.Task.Container.Image = "deaf");
             await World.PassAsync(60);
             await World.UpdateAsync("db", spec => spec.Task.Container.Image = "good:2");

@@ -21,7 +21,7 @@ public sealed class RollbackSecretTests
         first.Task.Container.Secrets.Add(new SecretReference { SecretId = secret.Id, SecretName = "key", File = file });
         await _world.DeployAsync(first);
         var started = await _world.StartAsync(Routed("good:2"));
-        await _world.PassAsync(10);
+        await _world.PassAsync(5);
 
         var error = await Assert.ThrowsAsync<UseCaseException>(() => secrets.RemoveAsync(secret.Id, Stop));
         await _world.EndAsync(started);

@@ -28,7 +28,7 @@ public sealed class SafeDefaultsTests
         Assert.StartsWith(note, Assert.Single(deployed.Changes).Note, StringComparison.Ordinal);
         Assert.Equal(note.Contains("start-first", StringComparison.Ordinal), Update.Order == Order.StartFirst);
         Assert.Equal(setting != "update_config", Update.FailureAction == UpdateConfig.Types.FailureAction.Rollback);
-        Assert.Equal(30, Update.Monitor.Seconds);
+        Assert.Equal(5, Update.Monitor.Seconds);
     }
 
     [Fact]

@@ -55,7 +55,8 @@ public sealed class WorkerReleaseTests() : VisitedWorldTest(new LastingContainer
     public async Task CrashAfterItsOwnMonitor_CountsWhileTheReleaseRuns()
     {
         await World.DeployAsync(Routed("good:1"), Spec("worker", "good:1"));
-        var release = await World.DeployAsync(Routed("good30:2"), Spec("worker", "crash20:2"));
+        var web = Web("good:2", spec => spec.Update = new UpdateConfig { Monitor = new() { Seconds = 30 } });
+        var release = await World.DeployAsync(web, Spec("worker", "crash20:2"));
         Assert.NotEqual(Outcome.Succeeded, release.Outcome);
         Assert.StartsWith("shop_worker: ", release.Reason);
     }
