@@ -80,7 +80,6 @@ internal sealed class PathHistory(RequestKey first)
         _versions.SelectMany(version => version.Value, (version, group) => new RequestGroup
         {
             Path = path,
-            PathOnAnyHost = first.PathOnAnyHost,
             Siblings = first.Siblings,
             Url = group.Url,
             Kind = group.Kind,

@@ -106,7 +106,6 @@ internal sealed class RecentRequests(TimeProvider time)
             groups.Add(new RequestGroup
             {
                 Path = alike.Key.Path,
-                PathOnAnyHost = alike.First().Key.PathOnAnyHost,
                 Siblings = alike.First().Key.Siblings,
                 Url = alike.All(request => request.Key.Url == url) ? url : 0,
                 Kind = alike.Max(request => request.Key.Kind),

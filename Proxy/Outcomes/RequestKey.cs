@@ -7,9 +7,8 @@ namespace SwarmOrleans.Proxy;
 /// <summary>Hashes of what a request asks for, the same on every node. No path leaves the proxy. Pure.</summary>
 /// <param name="Path">Of the method, the route's host and the path. Segments that look like IDs count as equal.</param>
 /// <param name="Url">Of all of it, with the query.</param>
-/// <param name="PathOnAnyHost">Of the method and the path.</param>
 /// <param name="Kind">Whether it is for a page.</param>
-internal readonly record struct RequestKey(ulong Path, ulong Url, ulong PathOnAnyHost, Kind Kind)
+internal readonly record struct RequestKey(ulong Path, ulong Url, Kind Kind)
 {
     private const ulong FnvOffset = 14695981039346656037;
     private const ulong FnvPrime = 1099511628211;
@@ -46,7 +45,7 @@ internal readonly record struct RequestKey(ulong Path, ulong Url, ulong PathOnAn
 
         var onHost = Add(Add(hash, " "), host);
         var kind = PathKinds.Of(method, path, isHome: target == "/");
-        return new RequestKey(onHost, Add(onHost, target), hash, kind)
+        return new RequestKey(onHost, Add(onHost, target), kind)
         {
             Siblings = kind == Kind.Other ? SiblingsOf(Add(Add(FnvOffset, method), host), path, onHost) : 0,
         };

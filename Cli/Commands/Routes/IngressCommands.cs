@@ -160,7 +160,10 @@ internal static class IngressCommands
             var proxies = (await client.ListProxiesAsync(new ListProxiesRequest(), cancellationToken: cancellationToken)).Proxies;
             var problems = proxies.Where(p => ProblemOf(p, spec) is not null)
                 .Select(p => $"{p.Hostname}: {ProblemOf(p, spec)}").ToList();
-            if (problems.Count == 0)
+
+            // The only node of a new swarm may not have connected yet.
+            var awaitsNode = proxies.Count == 0 && spec.Constraints.Count == 0 && poll < Polls;
+            if (problems.Count == 0 && !awaitsNode)
             {
                 return proxies.Count > 0 ? proxies.Count : throw new CommandException("the settings are saved, but no node that is up matches the constraints");
             }

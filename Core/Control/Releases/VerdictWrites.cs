@@ -53,8 +53,6 @@ internal static class VerdictWrites
         StoreView view, Release release, Service? stored, Service next, ProjectBaseline baseline) =>
         new(stored, next, view.Tasks.OfService(next.Id), release.StartedAt)
         {
-            InheritsRoute = stored is null
-                && next.Spec.ForwardedRoutes().Any(r => view.Services.HoldingKey(StoreKeys.Route(r.Name)).Count > 0),
             HasChanges = release.Services.Any(entry => entry.Change != ReleasedService.Types.Change.None),
             IsRollback = release.RollbackTo > 0,
             Pages = baseline.PagesOf(next),

@@ -25,14 +25,14 @@ public sealed class SiloTests : ModelTest
         Assert.Equal("start-first rollback 1", $"{update["order"]} {update["failure_action"]} {update["parallelism"]}");
         Assert.Equal("30s", $"{update["delay"]}{services["both"]!["deploy"]!["update_config"]!["delay"]}");
         Assert.Equal("8081", $"{services["silo"]!["environment"]!["Orleans__Endpoints__GatewayPort"]}");
-        Assert.Equal("accepts=8081 migrates", Label(file, "silo", "ready"));
+        Assert.Equal("accepts=8081 migrates optional", Label(file, "silo", "ready"));
         Assert.Equal("8080/health accepts=8082 migrates", Label(file, "both", "ready"));
         Assert.Equal("Orleans__Endpoints__AdvertisedIPAddress", Label(file, "silo", "address-env"));
         Assert.Equal("", Label(file, "mounted", "address-env") + Label(file, "client", "address-env"));
         Assert.Null(services["mounted"]!["deploy"]!["update_config"]);
         Assert.Equal("service_healthy", $"{services["client"]!["depends_on"]!["silo"]!["condition"]}");
         Assert.Equal("service_healthy", $"{services["silo"]!["depends_on"]!["redis"]!["condition"]}");
-        Assert.Equal("accepts=6379 migrates", Label(file, "redis", "ready"));
+        Assert.Equal("accepts=6379 migrates optional", Label(file, "redis", "ready"));
         Assert.Empty(project.Warnings);
     }
 

@@ -104,7 +104,7 @@ internal static class Schedule
         }
     }
 
-    // A release may succeed as untested while its database is down, so only the retirement meets a fault.
+    // A release that meets a fault may rightly fail, so only the retirement meets one.
     private static IEnumerable<Step> FixedSteps(int seed)
     {
         var calm = OnTheDatabase(FaultKind.None, TimeSpan.Zero);

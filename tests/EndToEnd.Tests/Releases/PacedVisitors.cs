@@ -9,9 +9,6 @@ namespace SwarmOrleans.Tests.EndToEnd;
 /// </summary>
 internal sealed class PacedVisitors : IAsyncDisposable
 {
-    // An error is a single one if its proxy has no other within this many page loads.
-    private const int Neighbours = 5;
-
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
     private static readonly string[] Pages = ["/", "/cart", "/item/7", "/about"];
 
@@ -36,15 +33,6 @@ internal sealed class PacedVisitors : IAsyncDisposable
 
     public ICollection<string> Errors => _errors.Values;
 
-    public int SingleErrors => _errors.Keys.Count(IsSingle);
-
-    /// <summary>At the proxy that has the most, the seconds in which errors that were not single began.</summary>
-    public int SecondsOfErrors => _errors.Keys.Where(number => !IsSingle(number))
-        .GroupBy(number => number % _proxies.Count)
-        .Select(numbers => numbers.DistinctBy(number => (int)((number - numbers.Min()) * Pace).TotalSeconds).Count())
-        .DefaultIfEmpty()
-        .Max();
-
     /// <summary>Waits for the requests in flight.</summary>
     public async Task StopAsync()
     {
@@ -58,9 +46,6 @@ internal sealed class PacedVisitors : IAsyncDisposable
         _http.Dispose();
         _stop.Dispose();
     }
-
-    private bool IsSingle(int number) => !Enumerable.Range(-Neighbours, (2 * Neighbours) + 1)
-        .Any(distance => distance != 0 && _errors.ContainsKey(number + (distance * _proxies.Count)));
 
     private async Task VisitAsync()
     {

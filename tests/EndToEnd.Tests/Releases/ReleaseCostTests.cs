@@ -23,7 +23,9 @@ public sealed class ReleaseCostTests : LabTest
                 const { VERSION, FAULT } = process.env, script = '/app-' + VERSION + '.js';
                 require('node:http').createServer((request, response) => {
                   if (request.url.endsWith('.js')) return response.writeHead(request.url === script ? 200 : 404).end();
+                  if (request.url === '/health') return response.end();
                   if (FAULT === 'fails') return response.writeHead(500).end();
+                  if (FAULT === 'refuses') return response.writeHead(400).end();
                   if (FAULT === 'closes') return request.socket.destroy();
                   if (FAULT !== 'hangs') response.end(script);
                 }).listen(3000);
@@ -32,6 +34,7 @@ public sealed class ReleaseCostTests : LabTest
               replicas: ${REPLICAS}
               labels:
                 swarmorleans.route: shop.test:3000,plain-http
+                swarmorleans.ready: 3000/health
                 swarmorleans.update-progress-deadline: 45s
         """;
 
@@ -41,13 +44,12 @@ public sealed class ReleaseCostTests : LabTest
     [Theory]
     [InlineData("nothing", 1)]
     [InlineData("the leader is killed", 2)]
-    public async Task BadRelease_CostsSecondsOfErrors(string besides, int replicas)
+    public async Task BadRelease_ReachesNoVisitor(string besides, int replicas)
     {
         _replicas = replicas;
         await StartShopAsync();
         await OpenShopAsync();
-        var costs = new List<(int Seconds, int Limit)>();
-        foreach (var fault in (string[])["fails", "closes", "hangs"])
+        foreach (var fault in (string[])["fails", "refuses", "closes", "hangs"])
         {
             var leader = besides == "the leader is killed" ? await Swarm.LeaderAsync() : null;
             await using var visitors = new PacedVisitors(Client, Hosts, "shop.test");
@@ -55,14 +57,10 @@ public sealed class ReleaseCostTests : LabTest
             var output = await ReleaseAsync(fault, leader);
             await visitors.StopAsync();
 
-            Write($"{fault}, and {besides}: {visitors.SecondsOfErrors} s of errors, {visitors.Errors.Count} of "
-                + $"{visitors.Count} page loads failed, {visitors.SingleErrors} of them singly");
-            Assert.Matches("rolled back: .* pages that worked are down", output);
-            Assert.InRange(visitors.SingleErrors, 0, visitors.Count / 20);
-            costs.Add((visitors.SecondsOfErrors, fault == "hangs" ? 10 : 5));
+            Write($"{fault}, and {besides}: {visitors.Errors.Count} of {visitors.Count} page loads failed");
+            Assert.Contains("was rolled back", output, StringComparison.Ordinal);
+            Assert.Empty(visitors.Errors);
         }
-
-        Assert.All(costs, cost => Assert.InRange(cost.Seconds, 0, cost.Limit));
     }
 
     [Fact]
@@ -111,7 +109,7 @@ public sealed class ReleaseCostTests : LabTest
         for (var release = 0; release < count; release++)
         {
             var start = TimeProvider.System.GetTimestamp();
-            Assert.DoesNotContain("untested", await ReleaseAsync(""), StringComparison.Ordinal);
+            Assert.DoesNotContain("Warning: shop_web", await ReleaseAsync(""), StringComparison.Ordinal);
             times.Add(TimeProvider.System.GetElapsedTime(start));
         }
 
@@ -129,7 +127,8 @@ public sealed class ReleaseCostTests : LabTest
             $"up-{_version}", "sh", "-c", $"cd shop; {variables} exec swarmctl compose up --no-push-local");
         if (toKill is not null)
         {
-            await Wait.UntilAsync("a new task runs", () => job.Log.Contains("1 of 2", StringComparison.Ordinal));
+            await Wait.UntilAsync("the release runs", () => job.Log.Contains("0 of 2", StringComparison.Ordinal));
+            await Task.Delay(TimeSpan.FromSeconds(5));
             await toKill.Swarmd.Process.KillAsync();
             await Task.Delay(TimeSpan.FromSeconds(15));
             await toKill.Swarmd.StartAsync();

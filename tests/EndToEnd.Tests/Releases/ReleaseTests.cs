@@ -15,7 +15,7 @@ public sealed class ReleaseTests(SharedLab shared) : SharedLabTest(shared)
               - -c
               - |
                 printf '#!/bin/sh\ncat >/dev/null; sleep 2; echo; echo $VERSION' >/www/cgi-bin/slow
-                chmod +x /www/cgi-bin/slow
+                chmod +x /www/cgi-bin/slow; echo home >/www/index.html
                 $START
                 trap exit TERM; httpd -f -p ${PORT:-80} -h /www & wait
             restart: always
@@ -45,6 +45,8 @@ public sealed class ReleaseTests(SharedLab shared) : SharedLabTest(shared)
         Assert.Contains("| no config", crash, StringComparison.Ordinal);
         var deaf = await Client.ShellFailsAsync(Up("VERSION=4 START=true PORT=3000 DEADLINE=10s"));
         Assert.Matches("routed port 80 is closed; the task listens on .*:3000", deaf);
+        var homeless = await Client.ShellFailsAsync(Up("VERSION=5 START='rm /www/index.html' DEADLINE=10s"));
+        Assert.Matches("GET http://store.test/ gets status 404, and got status 200", homeless);
         await Client.ShellAsync("swarmctl compose -p store rollback 1");
         await load.StopAsync();
 
@@ -56,7 +58,7 @@ public sealed class ReleaseTests(SharedLab shared) : SharedLabTest(shared)
         await using var visitors = new SteadyLoad(Client, Hosts, "store.test", "/cgi-bin/slow");
         const string Break = "sed -i \"2i cat >/dev/null; echo Status: 500 X; echo; exit\" /www/cgi-bin/slow";
         var broken = await Client.ShellFailsAsync(Up($"VERSION=6 START='{Break}'"));
-        Assert.Matches("rolled back: .* requests to its new tasks have failed", broken);
+        Assert.Matches("rolled back: .* pages that worked are down", broken);
         await visitors.StopAsync();
         Assert.InRange(visitors.Answered, 3 * Hosts.Count, int.MaxValue);
 

@@ -29,8 +29,8 @@ public sealed class VisitedReleaseTests : LabTest
     public async Task BadRelease_EndsWithTheOldVersionServing_ThoughTheLeadersMachineDies()
     {
         await StartCounterAsync();
-        var output = await ReleaseAsync(Hang, 255, CutLeaderAsync, "waiting for them");
-        Assert.Matches("rolled back: .* requests to its new tasks", output);
+        var output = await ReleaseAsync(Hang, 255, CutLeaderAsync, "waiting for a recovery");
+        Assert.Matches("rolled back: GET .* gets no response", output);
         await UntilServedAsync(version: 1);
     }
 
@@ -50,7 +50,7 @@ public sealed class VisitedReleaseTests : LabTest
         await ReleaseAsync(Fail);
         await Client.UntilPrintsAsync("swarmctl status || true", "requests have failed");
         await Client.WriteAsync("counter/compose.override.yaml", Override);
-        Assert.Matches("Warning: counter_web: .* requests have failed", await ReleaseAsync(Fail));
+        Assert.Matches("Warning: counter_web: .* was failing before the release too", await ReleaseAsync(Fail));
         await ReleaseAsync("");
         await UntilServedAsync(_version);
     }
@@ -66,7 +66,7 @@ public sealed class VisitedReleaseTests : LabTest
 
         for (var release = 0; release < 5; release++)
         {
-            Assert.DoesNotMatch("untested|Warning: counter_web", await ReleaseAsync(""));
+            Assert.DoesNotMatch("Warning: counter_web", await ReleaseAsync(""));
             Assert.Distinct((await Swarm.UntilRunningAsync("counter_web", 2)).Select(task => task.NodeId));
         }
     }
@@ -88,7 +88,7 @@ public sealed class VisitedReleaseTests : LabTest
         await Client.UntilPrintsAsync("swarmctl node ls", " h2 ");
         await Client.WriteAsync("counter/.env", "DOMAIN=counter.internal\nDB_PASSWORD=secret\n");
         await Client.WriteAsync("counter/compose.override.yaml", Override);
-        Assert.Matches("counter_web is untested: .* readiness check", await ReleaseAsync(handler));
+        await ReleaseAsync(handler);
         await UntilServedAsync(version: 1);
         await VisitAsync("/");
     }
@@ -116,7 +116,7 @@ public sealed class VisitedReleaseTests : LabTest
     {
         var server = await File.ReadAllTextAsync(Path.Combine(Example, "server.js"));
         var line = $"response.setHeader('version', {++_version}); {handler}\n";
-        await Client.WriteAsync("counter/server.js", server.Replace("  count().then", line + "  count().then"));
+        await Client.WriteAsync("counter/server.js", server.Replace("  count(request", line + "  count(request"));
         var job = await Client.StartAsync(
             $"up-{_version}", "sh", "-c", "cd counter; exec swarmctl compose up --build --no-push-local");
         if (fault is not null)

@@ -51,16 +51,29 @@ internal sealed class ProjectBaseline
         {
             var proxy = before.IngressConfig!.Spec;
             var tested = new TestedPage { Url = page.UrlOn(proxy) };
-            if (FindPredecessor(before, site, page, stack) is var (task, earlier))
+            if (FindPredecessor(before, site, page, stack) is not var (serviceId, earlier))
+            {
+                return tested;
+            }
+
+            // An error in the baseline would let any new version pass, so a single one is not believed.
+            var tasks = ServingTasksOf(before, serviceId);
+            foreach (var task in tasks.Concat(tasks).Take(2))
             {
                 tested.Baseline = await probes.GetAsync(task, earlier.UrlOn(proxy), PageTimeout, cancellationToken);
+                var isOnlySilent = tested.Baseline is { Status: 0 } && tasks.Count == 1;
+                if (tested.Baseline?.ToOutcome().IsError() == false || isOnlySilent)
+                {
+                    break;
+                }
             }
 
             return tested;
         }
 
         async Task<bool> AnswersRequestsAsync(Service service) =>
-            ServingTaskOf(before, service.Id) is { } task && await probes.AnswersRequestsAsync(task, cancellationToken);
+            ServingTasksOf(before, service.Id) is [var task, ..]
+            && await probes.AnswersRequestsAsync(task, cancellationToken);
     }
 
     /// <summary>Empty if the service cannot be tested.</summary>
@@ -75,13 +88,17 @@ internal sealed class ProjectBaseline
         && RequestVerdicts.ManagersCanTest(view.Nodes.WithRole(NodeRole.Manager))
         && view.All<Node>().Any(node => RequestDecisions.CanTest(view, node));
 
-    // The oldest task has the version before a rollout that is still under way.
-    private static SwarmTask? ServingTaskOf(StoreView view, string serviceId) => view.Tasks.OfService(serviceId)
-        .Where(task => TaskPhases.Of(task, view.Find<Node>(task.NodeId)) == SlotPhase.Ready && task.IsServing())
-        .MinBy(task => (task.SpecVersion?.Index, task.Id));
+    // The oldest tasks have the version before a rollout that is still under way.
+    private static List<SwarmTask> ServingTasksOf(StoreView view, string serviceId) =>
+    [
+        .. view.Tasks.OfService(serviceId)
+            .Where(task => TaskPhases.Of(task, view.Find<Node>(task.NodeId)) == SlotPhase.Ready && task.IsServing())
+            .OrderBy(task => task.SpecVersion?.Index)
+            .ThenBy(task => task.Id, StringComparer.Ordinal),
+    ];
 
-    // The task that serves the page now. After a change of the host name, it serves the same path on the old host.
-    private static (SwarmTask Task, RoutedPage Page)? FindPredecessor(
+    // The service that has the page now. After a change of the host name, it has the same path on the old host.
+    private static (string ServiceId, RoutedPage Page)? FindPredecessor(
         StoreView view, Service site, RoutedPage page, string stack)
     {
         var holder = view.Services.HoldingKey(StoreKeys.Route(page.Route.Name))
@@ -89,13 +106,13 @@ internal sealed class ProjectBaseline
         var routes = (holder ?? view.Find<Service>(site.Id))?.Spec.ForwardedRoutes().ToList() ?? [];
         var route = routes.Find(route => route.Name == page.Route.Name)
             ?? routes.Find(old => old.Path == page.Route.Path && site.Spec.Routes.All(next => next.Name != old.Name));
-        if (route is null || ServingTaskOf(view, holder?.Id ?? site.Id) is not { } task)
+        if (route is null)
         {
             return null;
         }
 
         var host = route.Host == page.Route.Host ? page.Host : TestedPages.HostOf(route);
-        return (task, new RoutedPage(route, host, page.Target));
+        return (holder?.Id ?? site.Id, new RoutedPage(route, host, page.Target));
     }
 
     // An agent of the earlier version cannot wait for any port.

@@ -30,7 +30,7 @@ internal sealed class SiteRequests
         var versions = tasks.Select(task => task.SpecVersion?.Index ?? 0).Append(verdict.SpecVersion).ToHashSet();
         versions.UnionWith(verdict.IsUnchanged ? verdict.BaselineVersions : []);
         var earlierVersions = verdict.IsUnchanged ? versions : [.. verdict.BaselineVersions.Except(versions)];
-        List<RequestGroup> all = [.. RenamedHosts.Follow([.. report.Groups], earlierVersions, versions)];
+        List<RequestGroup> all = [.. report.Groups];
         var earlier = RequestGroups.OfPages(all).FindAll(group => earlierVersions.Contains(group.SpecVersion));
         var waits = UsualWaits.Of(earlier);
         all.RemoveAll(group => UsualWaits.Cover(waits, group));
@@ -43,10 +43,6 @@ internal sealed class SiteRequests
         Own = all.FindAll(IsOwn);
         EarlierFiles = all.FindAll(IsEarlierFile);
         (var pages, _earlier) = OneTimePaths.Fold(RequestGroups.OfPages(Own), earlier.FindAll(g => !IsOwn(g)), working);
-
-        // Nobody knows how long the requests of a renamed service usually wait.
-        var inherited = pages.Where(group => group.Outcome is not (Outcome.Unanswered or Outcome.Pending));
-        working.UnionWith(verdict.InheritsRoute ? inherited.Select(group => group.Path) : []);
         Judged = WorseAnswers.MarkIn(pages.FindAll(group => working.Contains(group.Path)), Before);
         Pages = new SitePages(Judged);
         EarlierFailsToo = !verdict.IsUnchanged && new SitePages(_earlier.Where(IsOfFailingPage)).AreFailing;

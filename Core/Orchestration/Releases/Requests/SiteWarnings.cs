@@ -45,15 +45,7 @@ internal static class SiteWarnings
 
         var pages = requests.Pages;
         var failing = pages.Failing.Count(page => page.Groups[0].IsError());
-        if (failing > 0)
-        {
-            return $"{failing} of {pages.Count} pages that used to work have failed their last request";
-        }
-
-        var others = new SitePages(requests.Own.Where(g => g.WasEverAnswered && !RequestGroups.IsPage(g.Kind)));
-        return others.Failing.Count > 0 && others.Errors.Requests() >= MinCount
-            ? $"{others.Failing.Count} of {others.Count} files, preflights and health URLs that used to work fail"
-            : null;
+        return failing > 0 ? $"{failing} of {pages.Count} pages that worked have failed their last request" : null;
     }
 
     // Answers and errors that are closer than a second are mixed: neither has followed the other.

@@ -16,9 +16,6 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
 {
     private const int MaxVersions = 16;
 
-    /// <summary>It is new, and another service has had one of its routes.</summary>
-    public bool InheritsRoute { get; init; }
-
     /// <summary>The release changes a service, and so may mend a site that has failed.</summary>
     public bool HasChanges { get; init; }
 
@@ -54,7 +51,6 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
             SpecVersion = next.SpecVersion.Index,
             Since = now,
             IsUnchanged = isUnchanged,
-            InheritsRoute = InheritsRoute,
             Diverts = !isUnchanged && RequestVerdicts.AllowsStandby(next),
             IsRetry = stored?.RequestVerdict?.State is State.Failing or State.Failed,
             Pages = { Pages.Select(WithFairBaseline) },
@@ -94,7 +90,6 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
         {
             verdict.HasBaseline = last!.HasBaseline;
             verdict.BrokenPaths.AddRange(last.BrokenPaths);
-            verdict.InheritsRoute |= isInForce && last.InheritsRoute;
         }
 
         IEnumerable<ulong> baseline = versions;
@@ -105,7 +100,7 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
             verdict.FailedVersions.AddRange(verdict.Diverts ? Latest(failed.Concat(last.FailedVersions)) : []);
         }
 
-        verdict.BaselineVersions.AddRange(verdict.InheritsRoute ? [] : Latest(baseline));
+        verdict.BaselineVersions.AddRange(Latest(baseline));
     }
 
     private bool HasWorked(RequestVerdict last, List<SwarmTask> wanted)

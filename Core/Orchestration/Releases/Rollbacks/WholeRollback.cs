@@ -32,7 +32,14 @@ internal sealed class WholeRollback(Release release, ReleaseSpecs specs, Func<st
         // The routed service stays, as one with a volume does. The others that were released with it stay too.
         var input = inputOf(site.ServiceId);
         var dependencies = TransitiveDependencies.Of(input, input.Service!).ConvertAll(service => service.Id);
-        return TryBegin(site, work => dependencies.Contains(work.Service.Id) ? null : $"{site.Name} stays");
+        return TryBegin(site, ObstacleOf);
+
+        string? ObstacleOf(Workspace work) => work.Service.Id switch
+        {
+            var id when id == site.ServiceId => "its own rollback could not begin",
+            var id when dependencies.Contains(id) => null,
+            _ => $"it was released together with {site.Name}, which stays",
+        };
     }
 
     /// <summary>The same for a failure soon after the release's success.</summary>

@@ -111,7 +111,7 @@ public sealed class ReleaseWaitTests : IDisposable
         Assert.False(Wait(WaitGoal.Converged).IsCompleted);
         Advance(10);
 
-        Assert.Contains("errors; waiting for them to recover", _shown.ToString());
+        Assert.Contains("errors; waiting for a recovery", _shown.ToString());
         Assert.Equal(hasVolume, _shown.ToString().Contains("swarmctl stack rollback shop", StringComparison.Ordinal));
     }
 

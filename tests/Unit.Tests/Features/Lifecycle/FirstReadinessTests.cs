@@ -37,6 +37,19 @@ public sealed class FirstReadinessTests
         Assert.Matches(warning.Length == 0 ? "^$" : warning, readiness.Warning ?? "");
     }
 
+    [Theory]
+    [InlineData(0, "0.0.0.0", false)]
+    [InlineData(9000, "127.0.0.1", false)]
+    [InlineData(9000, "[::]", true)]
+    public async Task Backend_IsReady_OnAnyPortThatOthersReach(uint port, string address, bool isReady)
+    {
+        var scanner = new Scanner(port) { Address = address };
+        var check = new ReadinessCheck { AnyPort = true };
+        var readiness = new FirstReadiness(scanner, () => check, () => new(), () => { }, new FakeTimeProvider());
+        await readiness.CheckAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(isReady, readiness.HasPassed);
+    }
+
     [Fact]
     public async Task OpenPort_ThatAcceptsNothing_IsNeverReady()
     {
@@ -118,12 +131,14 @@ public sealed class FirstReadinessTests
     {
         public string? Obstacle { get; set; }
 
+        public string Address { get; init; } = "127.0.0.1";
+
         public Task<PortScan?> ScanAsync(IReadOnlyCollection<uint> ports, CancellationToken cancellationToken) =>
             Task.FromResult<PortScan?>(new PortScan(processId)
             {
                 Obstacle = Obstacle,
                 OpenPorts = [open],
-                Listeners = open == 0 ? [] : [$"127.0.0.1:{open}"],
+                Listeners = open == 0 ? [] : [$"{Address}:{open}"],
             });
     }
 }

@@ -148,6 +148,15 @@ public sealed class PageTestTests : VisitedWorldTest
     }
 
     [Fact]
+    public async Task SingleErrorOfTheOldVersion_DoesNotExcuseTheNewOne()
+    {
+        await World.DeployAsync(Routed("good:1"));
+        var requests = 0;
+        Visitors.Answer = visit => visit.IsNew || ++requests == 1 ? 500 : 200;
+        Assert.Equal(Outcome.RolledBack, (await World.DeployAsync(Routed("good:2"))).Outcome);
+    }
+
+    [Fact]
     public async Task RenamedHost_IsComparedWithTheOldOne()
     {
         Visitors.Answer = visit => visit.IsNew ? 400 : 200;

@@ -191,7 +191,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     }
 
     [Theory]
-    [InlineData("/logo.png", "/ /site.css")]
+
     [InlineData("/export", "/ /site.css")]
     [InlineData("/about", "/ /cart")]
     public async Task OneBadPathBesideWorkingPages_IsOnlyAWarning(string failing, string working)
