@@ -28,29 +28,16 @@ internal sealed class BackendProbe(Func<string, ITaskController?> findTask, Time
         var request = await stream.ReceiveAsync<LiveTaskRequest>(cancellationToken);
         var scanner = findTask(request.TaskId)?.PortScanner;
         var scan = scanner is null ? null : await scanner.ScanAsync([], cancellationToken);
-        var result = new BackendProbeResult { AnswersRequests = scan is not null && await AnswersAsync(scan) };
+        var result = new BackendProbeResult { Ports = { scan is null ? [] : await FindPortsAsync(scan) } };
         await stream.SendAsync(result, cancellationToken);
     }
 
-    public async Task<bool> AnswersAsync(PortScan scan)
+    /// <summary>The task's ports that answer HTTP or FastCGI.</summary>
+    public async Task<List<uint>> FindPortsAsync(PortScan scan)
     {
-        using var timeout = new CancellationTokenSource(Timeout, time);
-        var attempts = ProbeSockets.ReachablePortsOf(scan)
-            .Take(MaxPorts)
-            .Select(port => ProbeSockets.FindListener(scan, port)!)
-            .SelectMany(_ => new[] { Http, FastCgi }, (port, each) => AskAsync(scan, port, each, timeout.Token))
-            .ToList();
-        var answers = false;
-        await foreach (var attempt in Task.WhenEach(attempts))
-        {
-            if (await attempt)
-            {
-                answers = true;
-                await timeout.CancelAsync();
-            }
-        }
-
-        return answers;
+        var ports = ProbeSockets.ReachablePortsOf(scan).Take(MaxPorts).ToList();
+        var answers = await Task.WhenAll(ports.Select(port => AnswersAsync(scan, port)));
+        return [.. ports.Where((_, index) => answers[index])];
     }
 
     private static async Task<bool> AskAsync(
@@ -70,6 +57,24 @@ internal sealed class BackendProbe(Func<string, ITaskController?> findTask, Time
         {
             return false;
         }
+    }
+
+    private async Task<bool> AnswersAsync(PortScan scan, uint port)
+    {
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        var listener = ProbeSockets.FindListener(scan, port)!;
+        Question[] questions = [Http, FastCgi];
+        var answers = false;
+        await foreach (var attempt in Task.WhenEach(questions.Select(q => AskAsync(scan, listener, q, timeout.Token))))
+        {
+            if (await attempt)
+            {
+                answers = true;
+                await timeout.CancelAsync();
+            }
+        }
+
+        return answers;
     }
 
     private sealed record Question(byte[] Request, byte[] StartOfAnswer);

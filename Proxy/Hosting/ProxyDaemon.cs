@@ -94,7 +94,7 @@ public sealed class ProxyDaemon
         _accessLog = accessLog;
         _state.AccessLog = accessLog;
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => _server?.Hurry());
-        var tests = new PageTestServer(new PageTester(_state.Routes, _time));
+        var tests = new PageTestServer(new PageTester(_state, _time));
         var testing = tests.ServeAsync(Listen(ProxyProtocol.TestSocketIn(_directory)));
         var serving = ServeAgentsAsync(Listen(ProxyProtocol.SocketIn(_directory)));
         await WaitForStopAsync().UnlessAsync(Task.WhenAny(serving, testing).Unwrap());

@@ -8,7 +8,7 @@ namespace SwarmOrleans.Proxy;
 /// Requests a page from one task as the proxy would for a visitor (REL-18). It passes the route's protection and the
 /// project's maintenance, and is neither counted nor logged.
 /// </summary>
-internal sealed class PageTester(RouteTable routes, TimeProvider time)
+internal sealed class PageTester(ProxyState state, TimeProvider time)
 {
     private const int MaxRedirects = 20;
 
@@ -113,7 +113,14 @@ internal sealed class PageTester(RouteTable routes, TimeProvider time)
         }
     }
 
-    private Route? RouteOf(Uri url) => RouteTable.Match(routes.Of(url.Host), url.PathAndQuery);
+    private Route? RouteOf(Uri url) => RouteTable.Match(state.Routes.Of(url.Host), url.PathAndQuery);
+
+    // A trusted load balancer in front of the proxy may end TLS.
+    private bool LacksHttps(ServiceRoute route, Uri url) =>
+        url.Scheme == "https"
+        && route.PlainHttp
+        && state.Certificates.Find(url.Host) is null
+        && state.Settings is { TrustedProxies.Count: 0 };
 
     private async Task<Backend?> AcquireAsync(Uri url, string taskId)
     {
@@ -142,9 +149,10 @@ internal sealed class PageTester(RouteTable routes, TimeProvider time)
         while (RouteOf(url) is { } route && LeadsTo(route, backend))
         {
             var cookie = cookies.GetCookieHeader(url);
-            if (!sent.Add((url, cookie)) || sent.Count > MaxRedirects)
+            answer.IsLoop = !sent.Add((url, cookie)) || sent.Count > MaxRedirects;
+            answer.LacksHttps = LacksHttps(route.Spec, url);
+            if (answer.IsLoop || answer.LacksHttps)
             {
-                answer.IsLoop = true;
                 break;
             }
 

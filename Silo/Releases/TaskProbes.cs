@@ -41,12 +41,12 @@ internal sealed class TaskProbes(ISwarmStore store, INodeStreams streams, TimePr
         return null;
     }
 
-    public async Task<bool> AnswersRequestsAsync(SwarmTask task, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<uint>> FindServerPortsAsync(SwarmTask task, CancellationToken cancellationToken)
     {
         var request = new LiveTaskRequest { TaskId = task.Id };
         var result = await TryAskAsync<BackendProbeResult>(
             task.NodeId, StreamNames.BackendProbe, request, Overhead, cancellationToken);
-        return result?.AnswersRequests == true;
+        return result?.Ports ?? [];
     }
 
     private async Task<T?> TryAskAsync<T>(

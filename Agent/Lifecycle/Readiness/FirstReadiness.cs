@@ -14,6 +14,7 @@ internal sealed class FirstReadiness(
     private static readonly TimeSpan FastPoll = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SlowPoll = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan OtherPortsTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan OptionalTimeout = TimeSpan.FromMinutes(1);
 
     // A database may initialize its volume for minutes. The default progress deadline is five.
@@ -133,11 +134,9 @@ internal sealed class FirstReadiness(
     private async Task<string?> FindObstacleAsync(
         ReadinessCheck check, PortScan scan, CancellationToken cancellationToken)
     {
-        if (check.AnyPort)
+        if (check.IsOfBackend)
         {
-            const string Reason = "it listens on no port, unlike the version before it; if that is intended, set "
-                + "order and failure_action in its update_config";
-            return ProbeSockets.ReachablePortsOf(scan).Any() ? null : Reason;
+            return BackendObstacleOf(check, scan);
         }
 
         var open = check.Endpoints.Where(endpoint => scan.OpenPorts.Contains(endpoint.Port)).ToList();
@@ -163,6 +162,22 @@ internal sealed class FirstReadiness(
         }
 
         return null;
+    }
+
+    // A server may open its port for metrics long before the one for requests.
+    private string? BackendObstacleOf(ReadinessCheck check, PortScan scan)
+    {
+        var open = ProbeSockets.ReachablePortsOf(scan).ToList();
+        var closed = PortsOf(check).Except(open).ToList();
+        var hasSomePort = closed.Count < check.Endpoints.Count || (check.AnyPort && open.Count > 0);
+        if (hasSomePort && (closed.Count == 0 || time.GetElapsedTime(_startedAt) >= OtherPortsTimeout))
+        {
+            return null;
+        }
+
+        var ports = closed.Count > 0 ? $"port {string.Join(" and ", closed)}" : "any port";
+        return $"it does not listen on {ports}, unlike the version before it; if that is intended, name its port in "
+            + "the label swarmorleans.ready, or set order and failure_action in its update_config";
     }
 
     private void Publish(int readyProcess, ClosedPorts? obstacle)

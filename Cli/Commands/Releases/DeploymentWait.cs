@@ -91,7 +91,8 @@ internal sealed class DeploymentWait
         if (failures.Count > 0 || Release?.Current.Outcome is ReleaseOutcome.Failed or ReleaseOutcome.RolledBack)
         {
             await ReportFailureAsync(failures, cancellationToken);
-            var count = StackPlans.ServicesOf(_response).Count;
+            var deployed = StackPlans.ServicesOf(_response).Select(change => change.Name);
+            var count = deployed.Union(failures.Select(failure => failure.Service)).Count();
             var message = ReleaseTexts.Failure(Release?.Current, _stack.Name, failures, count);
             throw new CommandException(_globals.Wrapped(ErrorPrefix + message)[ErrorPrefix.Length..]);
         }

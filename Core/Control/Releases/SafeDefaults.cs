@@ -3,7 +3,6 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Specs;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Releases;
-using SwarmOrleans.Store;
 using FailureAction = SwarmOrleans.Contracts.UpdateConfig.Types.FailureAction;
 using Order = SwarmOrleans.Contracts.UpdateConfig.Types.UpdateOrder;
 
@@ -40,23 +39,6 @@ internal static class SafeDefaults
         }
 
         return isFromEarlierVersion ? Suggest(spec, unset) : Explain(spec);
-    }
-
-    /// <summary>The defaults that a service gets as the backend of a routed one (REL-20); null if it is none.</summary>
-    public static UpdateDefaults? OfBackend(
-        Service next, StoreView view, DeployStackRequest request, ProjectBaseline baseline)
-    {
-        if (view.Find<Service>(next.Id) is { } stored && RolloutRules.HaveSameTasks(stored.Spec, next.Spec))
-        {
-            return stored.Rollout?.Backend;
-        }
-
-        // A rollback has no files. Its specs have update settings only if those files had some.
-        var isUnset = next.Spec.Update is null;
-        var unset = request.UpdateDefaults.GetValueOrDefault(next.Spec.Annotations.Name);
-        var defaults = new UpdateDefaults { Order = unset?.Order ?? isUnset };
-        defaults.FailureAction = unset?.FailureAction ?? isUnset;
-        return baseline.IsBackend(next) && (defaults.Order || defaults.FailureAction) ? defaults : null;
     }
 
     /// <summary>In an update of one service, a default stays one until the request changes its value.</summary>

@@ -107,10 +107,10 @@ internal sealed class StackRun(ISwarmStore store, DeployStackRequest request, St
     {
         var now = Timestamp.FromDateTimeOffset(time.GetUtcNow());
         var written = plan.Services.Select(service => Write(service, plan.RollbackTo, now)).ToList();
+        var rollouts = new ReleaseRollouts(view, request, Baseline, written);
         foreach (var service in written)
         {
-            service.Rollout = new RolloutStatus { Rule = RolloutStatus.Types.Rule.Release };
-            service.Rollout.Backend = SafeDefaults.OfBackend(service, view, request, Baseline);
+            service.Rollout = rollouts.Of(service);
             service.HasSafeDefaults |= view.Find<Service>(service.Id) is null;
         }
 

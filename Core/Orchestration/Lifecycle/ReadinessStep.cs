@@ -19,9 +19,9 @@ internal static class ReadinessStep
             check.IsOptional &= !work.Progress.HasListened;
             check.ReachesData |= work.Dependencies.Exists(other => SlowStartMarks.HasData(other.Spec.Task));
         }
-        else if (work.Service.Rollout?.Backend is not null)
+        else
         {
-            check = new ReadinessCheck { AnyPort = true };
+            check = work.Service.Rollout?.BackendCheck;
         }
 
         foreach (var task in work.Tasks)

@@ -64,7 +64,7 @@ public static class RequestVerdicts
         return new RequestVerdict(verdict)
         {
             State = isFailing ? State.Failing : State.Watching,
-            IsRetry = isFailing,
+            IsRetry = verdict.State == State.Failed || (isFailing && verdict.IsRetry),
             FailingSince = null,
             EvidenceSince = null,
         };

@@ -24,10 +24,13 @@ public static class LateFailures
     /// <summary>A failure that begins this soon also rolls back the services that reach no data.</summary>
     internal static readonly TimeSpan RollbackWindow = TimeSpan.FromSeconds(30);
 
+    /// <summary>A service without a health check is back before it listens, and an attempt is slow to fail.</summary>
+    internal static readonly TimeSpan RecoveryTime = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(5);
 
-    // A dependency without a health check is back before it listens, and an attempt takes a while to fail.
-    private static readonly TimeSpan RecoveryTime = TimeSpan.FromMinutes(1);
+    // The last test for that window comes this much later at most.
+    private static readonly TimeSpan TestLag = TimeSpan.FromSeconds(5);
 
     // A dependency on the same node is known to be down by then.
     private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(3);
@@ -69,7 +72,7 @@ public static class LateFailures
         if (next.Services.FirstOrDefault(entry => entry.Outcome == Outcome.Failed) is { } cause)
         {
             var beganAt = cause.CrashedAt ?? inputOf(cause.ServiceId).Service!.RequestVerdict.FailingSince;
-            var isEarly = isLast && beganAt?.ToDateTimeOffset() <= SuccessOf(release) + RollbackWindow;
+            var isEarly = isLast && beganAt?.ToDateTimeOffset() <= SuccessOf(release) + RollbackWindow + TestLag;
             if (isEarly)
             {
                 new WholeRollback(next, specs, inputOf).BeginLate(cause);

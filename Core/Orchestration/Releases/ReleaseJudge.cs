@@ -5,6 +5,7 @@ using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Slots;
 using Change = SwarmOrleans.Contracts.ReleasedService.Types.Change;
 using Condition = SwarmOrleans.Contracts.ServiceDependency.Types.Condition;
+using Evidence = SwarmOrleans.Contracts.RequestVerdict.Types.Evidence;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 
 namespace SwarmOrleans.Orchestration.Releases;
@@ -54,7 +55,8 @@ public static class ReleaseJudge
 
         var sites = new SiteOutcomes(next, inputOf);
         next.Services.AddRange(sites.Failures);
-        if (new WholeRollback(next, specs, inputOf).TryBegin())
+        var rollback = new WholeRollback(next, specs, inputOf);
+        if (rollback.TryBegin())
         {
             return next;
         }
@@ -63,9 +65,11 @@ public static class ReleaseJudge
         var awaitsSites = sites.AreOpen && !next.Services.Any(HasFailed);
         next.AwaitsOnlyRequests = verdicts.Values.All(v => v.Outcome != Outcome.Running || v.AwaitsRequests);
         next.SiteWait = sites.Wait;
-        if (!outcomes.Contains(Outcome.Running) && !awaitsSites)
+        if (!outcomes.Contains(Outcome.Running) && !awaitsSites && !rollback.AwaitsRecovery(now))
         {
-            End(next, verdicts, sites, inputOf, now);
+            NoteAll(next, verdicts);
+            next.Services.AddRange(sites.Warnings);
+            End(next, [.. rollback.UnrecoveredSites], inputOf, now);
             LateFailures.IgnoreEarlier(next, inputOf);
             WarnOfNestedVolumes(next, inputOf);
             WarnOfCleanExits(next, specs, inputOf);
@@ -237,12 +241,7 @@ public static class ReleaseJudge
             : ServiceVerdict.Pending;
     }
 
-    private static void End(
-        Release release,
-        Dictionary<string, ServiceVerdict> verdicts,
-        SiteOutcomes sites,
-        Func<string, ServiceInput> inputOf,
-        DateTimeOffset now)
+    private static void NoteAll(Release release, Dictionary<string, ServiceVerdict> verdicts)
     {
         foreach (var entry in release.Services.Where(entry => verdicts.ContainsKey(entry.Name)))
         {
@@ -252,8 +251,11 @@ public static class ReleaseJudge
                 AddWarning(entry, warning);
             }
         }
+    }
 
-        release.Services.AddRange(sites.Warnings);
+    private static void End(
+        Release release, List<ReleasedService> unrecovered, Func<string, ServiceInput> inputOf, DateTimeOffset now)
+    {
         release.AwaitsOnlyRequests = false;
         release.SiteWait = "";
         release.EndedAt = Timestamp.FromDateTimeOffset(now);
@@ -275,12 +277,21 @@ public static class ReleaseJudge
             }
         }
 
-        // A routed service that the release has not changed has nothing to roll back, if all that broke it has.
-        var isWhole = release.Services.All(entry => entry.StaysBecause.Length == 0 || entry.KeepsTasks);
+        foreach (var site in unrecovered)
+        {
+            site.Reason += "; it still fails after the rollback";
+        }
+
+        // A routed service that the release has not changed has nothing to roll back, and only has to recover.
         var isRolledBack = hasGoneBack
-            && failed.TrueForAll(e => e.Outcome == Outcome.RolledBack || (isWhole && e.Change == Change.None));
+            && unrecovered.Count == 0
+            && failed.TrueForAll(entry => entry.Outcome == Outcome.RolledBack || IsMendedSite(entry));
         release.Outcome = isRolledBack ? Outcome.RolledBack : Outcome.Failed;
         release.Reason = ReasonOf(failed.Where(entry => !entry.FollowsRollback || entry.Outcome == Outcome.Failed));
+
+        bool IsMendedSite(ReleasedService entry) =>
+            entry.Change == Change.None
+            && RequestVerdicts.Of(inputOf(entry.ServiceId).Service) is { Evidence: <= Evidence.Doubt };
     }
 
     private static IEnumerable<string> CompletedAmong(ReleaseSpecs specs, Func<string, ServiceInput> inputOf)

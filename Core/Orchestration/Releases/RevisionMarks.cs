@@ -61,12 +61,18 @@ internal static class RevisionMarks
         }
     }
 
-    /// <summary>Visitors have shown that the spec works which the current one has overtaken.</summary>
-    public static void FinishOvertaken(Workspace work)
+    /// <summary>Notes what the tests have shown of the spec that the current one has overtaken.</summary>
+    public static void MarkOvertaken(Workspace work)
     {
+        var revisions = work.Progress.Revisions;
         if (RequestVerdicts.Of(work.Service) is { PreviousHasWorked: true } verdict)
         {
-            work.Progress.Revisions.LastOrDefault(r => r.SpecVersion.Index < verdict.SpecVersion)?.IsUnfinished = false;
+            revisions.LastOrDefault(r => r.SpecVersion.Index < verdict.SpecVersion)?.IsUnfinished = false;
+        }
+
+        if (work.Service.Rollout is { PreviousHasFailed: true })
+        {
+            revisions.LastOrDefault(r => r.SpecVersion.Equals(work.Service.PreviousSpecVersion))?.IsUnfinished = true;
         }
     }
 

@@ -25,7 +25,7 @@ public sealed class BackendProbeTests
 
         // The probe's timeout never passes, since the server closes each connection.
         var probe = new BackendProbe(_ => null, new Microsoft.Extensions.Time.Testing.FakeTimeProvider());
-        Assert.Equal(isBackend, await probe.AnswersAsync(scan));
+        Assert.Equal(isBackend ? [(uint)port] : [], await probe.FindPortsAsync(scan));
 
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<Exception>(() => serving);

@@ -57,6 +57,26 @@ public sealed class PageTesterTests : ProxyWorld
         Assert.Equal(answer, await TestAsync("https://a.internal/"));
     }
 
+    [Theory]
+    [InlineData(false, "a redirect to HTTPS")]
+    [InlineData(true, "status 200")]
+    public async Task RedirectToHttps_OnAPlainRoute_NeedsALoadBalancer(bool hasBalancer, string answer)
+    {
+        Trust(hasBalancer ? ["192.0.2.1"] : []);
+        SetRoutes("b.internal:80,plain-http");
+        await StartBackendAsync("task", context =>
+        {
+            if (context.Request.Headers["X-Forwarded-Proto"] == "http")
+            {
+                context.Response.Redirect("https://b.internal/");
+            }
+
+            return Task.CompletedTask;
+        });
+
+        Assert.StartsWith(answer, await TestAsync("http://b.internal/"));
+    }
+
     [Fact]
     public async Task Silence_IsNoResponse_ButAStreamIsOne()
     {
@@ -88,6 +108,6 @@ public sealed class PageTesterTests : ProxyWorld
     {
         var timeout = TimeSpan.FromSeconds(seconds).ToDuration();
         var request = new PageTestRequest { TaskId = "task", Url = url, Timeout = timeout };
-        return (await new PageTester(State.Routes, TimeProvider.System).TestAsync(request))?.Describe();
+        return (await new PageTester(State, TimeProvider.System).TestAsync(request))?.Describe();
     }
 }

@@ -49,7 +49,7 @@ internal static class WorseAnswers
 
     public static Outcome ToOutcome(this PageAnswer answer) => answer switch
     {
-        { IsLoop: true } => Outcome.Failed,
+        { IsLoop: true } or { LacksHttps: true } => Outcome.Failed,
         { Status: 0 } => Outcome.Unanswered,
         { Status: 503, HasRetryAfter: true } => Outcome.Deferred,
         _ => OutcomeOf((int)answer.Status),
@@ -59,6 +59,7 @@ internal static class WorseAnswers
     public static string Describe(this PageAnswer answer) => answer switch
     {
         { IsLoop: true } => "a redirect loop",
+        { LacksHttps: true } => "a redirect to HTTPS, which its plain-http route does not serve",
         { Status: 0 } => "no response",
         _ => FormattableString.Invariant($"status {answer.Status}"),
     };

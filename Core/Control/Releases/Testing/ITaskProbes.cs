@@ -8,6 +8,6 @@ public interface ITaskProbes
     /// <summary>Has an ingress proxy request a page from one task; null if no proxy can.</summary>
     Task<PageAnswer?> GetAsync(SwarmTask task, string url, TimeSpan timeout, CancellationToken cancellationToken);
 
-    /// <summary>Whether a port of the task answers HTTP or FastCGI; false if its agent cannot tell.</summary>
-    Task<bool> AnswersRequestsAsync(SwarmTask task, CancellationToken cancellationToken);
+    /// <summary>The task's ports that answer HTTP or FastCGI; none if its agent cannot tell.</summary>
+    Task<IReadOnlyList<uint>> FindServerPortsAsync(SwarmTask task, CancellationToken cancellationToken);
 }

@@ -13,7 +13,7 @@ internal sealed class ProjectBaseline
     private static readonly TimeSpan PageTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<string, TestedPage[]> _pages = [];
-    private readonly HashSet<string> _backends = [];
+    private readonly Dictionary<string, IReadOnlyList<uint>> _ports = [];
 
     /// <summary>For a release that is only tried, or cannot be tested.</summary>
     public static ProjectBaseline None { get; } = new();
@@ -37,12 +37,17 @@ internal sealed class ProjectBaseline
         var sites = services.FindAll(RequestVerdicts.IsJudged);
         var pages = sites.ConvertAll(site => Task.WhenAll(TestedPages.Of(site.Spec).Select(p => AskAsync(site, p))));
         var dependencies = ChangedDependenciesOf(sites, before, after).ToList();
-        var answers = await Task.WhenAll(dependencies.Select(AnswersRequestsAsync));
         var baseline = new ProjectBaseline();
-        baseline._backends.UnionWith(dependencies.Where((_, index) => answers[index]).Select(NameOf));
+        foreach (var (service, ports) in dependencies.Zip(await Task.WhenAll(dependencies.Select(FindPortsAsync))))
+        {
+            baseline._ports[NameOf(service)] = ports;
+        }
+
+        // An outage that the release is about to end is no excuse for the new version.
+        var endsOutage = services.Exists(service => IsBroughtBack(before, service));
         foreach (var (site, tested) in sites.Zip(await Task.WhenAll(pages)))
         {
-            baseline._pages[NameOf(site)] = tested;
+            baseline._pages[NameOf(site)] = Array.ConvertAll(tested, page => endsOutage ? WithoutError(page) : page);
         }
 
         return baseline;
@@ -71,15 +76,31 @@ internal sealed class ProjectBaseline
             return tested;
         }
 
-        async Task<bool> AnswersRequestsAsync(Service service) =>
+        async Task<IReadOnlyList<uint>> FindPortsAsync(Service service) =>
             ServingTasksOf(before, service.Id) is [var task, ..]
-            && await probes.AnswersRequestsAsync(task, cancellationToken);
+                ? await probes.FindServerPortsAsync(task, cancellationToken)
+                : [];
     }
 
     /// <summary>Empty if the service cannot be tested.</summary>
     public IReadOnlyList<TestedPage> PagesOf(Service service) => _pages.GetValueOrDefault(NameOf(service), []);
 
-    public bool IsBackend(Service service) => _backends.Contains(NameOf(service));
+    /// <summary>The ports on which the old task of a changed dependency has answered HTTP or FastCGI.</summary>
+    public IReadOnlyList<uint> ServerPortsOf(Service service) => _ports.GetValueOrDefault(NameOf(service), []);
+
+    private static TestedPage WithoutError(TestedPage page) =>
+        page.Baseline?.ToOutcome().IsError() == true ? new TestedPage { Url = page.Url } : page;
+
+    // The service is meant to run on, and has no ready task before the release.
+    private static bool IsBroughtBack(StoreView before, Service next)
+    {
+        var runsOn = next is { Spec: { Replicated: not { Replicas: 0 }, Task.Project: not { IsMigration: true } } }
+            && !next.IsJob()
+            && (!next.IsStopped() || next.PendingStart is not null);
+        var hasCompleted = before.Tasks.OfService(next.Id).Any(task => task.Observed() == TaskState.Complete);
+        var isDown = before.Find<Service>(next.Id) is not null && ServingTasksOf(before, next.Id).Count == 0;
+        return runsOn && isDown && !hasCompleted;
+    }
 
     private static string NameOf(Service service) => service.Spec.Annotations.Name;
 

@@ -52,9 +52,10 @@ internal sealed class SiteEvidence(Workspace work, SiteReports reports, Func<Oth
         }
 
         // After a success, a restart or an outage is a more likely cause than the release.
+        var restartedAt = _tasks.Select(OtherServices.ReadySince).Append(Others.DependenciesReadyAt).Max();
         var isDisturbed = Others.Down is not null
-            || Others.DependenciesReadyAt > SucceededAt
-            || _tasks.Exists(task => !task.IsServing() || OtherServices.ReadySince(task) > SucceededAt);
+            || _tasks.Exists(task => !task.IsServing())
+            || (restartedAt > SucceededAt && work.Now < restartedAt + LateFailures.RecoveryTime);
         var isUnproven = finding.Evidence == Evidence.Doubt || Tests.Failure is { Answer: null };
         return isDisturbed || isUnproven ? new SiteFinding(Evidence.None) : finding;
     }
@@ -114,7 +115,7 @@ internal sealed class SiteEvidence(Workspace work, SiteReports reports, Func<Oth
 
         if (EarlierFailsToo)
         {
-            reason += "; the version before it fails too, so a migration or another service may be the cause";
+            reason += "; the version before it fails too, so the cause may be elsewhere";
         }
 
         // Otherwise a rollback ends the outage, and can harm nothing.

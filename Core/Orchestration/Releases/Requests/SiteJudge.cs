@@ -39,7 +39,7 @@ internal static class SiteJudge
         next.HasWorked |= outcome == State.Passed && reports.Stage != SiteStage.Rolling;
         var getsDeadline = next is { State: State.Failing, Evidence: Evidence.SlowStart };
         next.WaitUntil = getsDeadline ? deadline?.ToTimestamp() : null;
-        next.IsDiverted = next.State == State.Failing && site.OldTaskAnswers;
+        next.IsDiverted = next.State is State.Failing or State.Failed && site.OldTaskAnswers;
 
         // New counts of requests alone are not worth a write.
         var isNews = next.State != stored.State || next.Evidence != stored.Evidence || finding.FailsTest;

@@ -53,14 +53,14 @@ internal sealed class SiteTests
 
     public IEnumerable<SwarmTask> Due()
     {
-        var retry = _verdict.State == State.Failed ? WatchInterval : RetryInterval;
+        var retry = _verdict.State == State.Failed && _work.FindRelease() is null ? WatchInterval : RetryInterval;
         var due = _tested.Where(task => LastOf(task) is null || (FailureOf(task) is not null && IsOlder(task, retry)));
 
         // Only early failures roll a release back, so later tests can be rare.
-        var isEarly = _work.Now <= _reports.StageSince + LateFailures.RollbackWindow;
+        var earlyEnd = _reports.StageSince + LateFailures.RollbackWindow - RetryInterval;
         var isWatchDue = _reports.Stage == SiteStage.Succeeded
             && _tested is [var first, ..]
-            && IsOlder(first, isEarly ? WatchInterval : QuietInterval);
+            && IsOlder(first, LastOf(first)?.At < earlyEnd ? WatchInterval : QuietInterval);
         if (NeedsFinalTest || isWatchDue)
         {
             due = due.Union(_tested.Take(1));
@@ -96,8 +96,15 @@ internal sealed record PageResult(TestedPage Page, PageAnswer? Answer)
             return $"no ingress proxy can request {Page.Url} from its task";
         }
 
-        var before = Page.Baseline is null ? "" : $", and got {Page.Baseline.Describe()} before the release";
+        var old = Page.IsSubstitute ? null : Page.Baseline;
+        var before = old is null ? "" : $", and got {old.Describe()} before the release";
+        var other = Answer.Status switch
+        {
+            0 => $", and {RequestVerdicts.Label}=false turns the test off",
+            404 => ", and a health check gives a slow start more time",
+            _ => "",
+        };
         return $"GET {Page.Url} gets {Answer.Describe()}{before} "
-            + $"(the label {RequestVerdicts.PageLabel} chooses another page)";
+            + $"(the label {RequestVerdicts.PageLabel} chooses another page{other})";
     }
 }

@@ -30,7 +30,7 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
         if (RequestVerdicts.IsOpen(next) || RequestVerdicts.HasFailed(next))
         {
             var reopened = RequestVerdicts.Reopened(next.RequestVerdict);
-            reopened.RecoveredAt = HasChanges && reopened.IsRetry ? now : reopened.RecoveredAt;
+            reopened.Since = HasChanges && RequestVerdicts.FailsRequests(next) ? now : reopened.Since;
             reopened.Pages.Clear();
             reopened.Pages.AddRange(Pages.Select(WithFairBaseline));
             return reopened;
@@ -52,7 +52,7 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
             Since = now,
             IsUnchanged = isUnchanged,
             Diverts = !isUnchanged && RequestVerdicts.AllowsStandby(next),
-            IsRetry = stored?.RequestVerdict?.State is State.Failing or State.Failed,
+            IsRetry = RequestVerdicts.HasFailed(stored),
             Pages = { Pages.Select(WithFairBaseline) },
         };
         AddBaseline(verdict);
@@ -64,17 +64,20 @@ internal sealed class VerdictOpening(Service? stored, Service next, IReadOnlyCol
 
     private TestedPage WithFairBaseline(TestedPage page)
     {
+        var fair = page.Clone();
         var works = page.Baseline?.ToOutcome().IsAnswer() == true;
-        var baseline = page.Baseline;
         if (!works && stored?.RequestVerdict is { State: State.Watching or State.Failing or State.Failed } last)
         {
-            // A page that the last release has broken must work again, although it fails now.
-            baseline = last.Pages.FirstOrDefault(earlier => earlier.Url == page.Url)?.Baseline;
+            // A page that the last release has broken must work again, and so must one that takes its place.
+            var same = last.Pages.FirstOrDefault(earlier => earlier.Url == page.Url);
+            var replaced = last.Pages.FirstOrDefault(earlier => Pages.All(other => other.Url != earlier.Url));
+            fair.Baseline = (same ?? replaced)?.Baseline;
+            fair.IsSubstitute = same?.IsSubstitute ?? true;
         }
 
         // The version that a user goes back to may never have had the page.
-        var isLenient = IsRollback && baseline?.ToOutcome().IsError() != true;
-        return new TestedPage { Url = page.Url, Baseline = isLenient ? null : baseline };
+        fair.Baseline = IsRollback && fair.Baseline?.ToOutcome().IsError() != true ? null : fair.Baseline;
+        return fair;
     }
 
     // If the last release has not passed, visitors' requests are compared with the version before that one.

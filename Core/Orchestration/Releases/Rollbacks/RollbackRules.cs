@@ -46,7 +46,7 @@ internal static class RollbackRules
     public static string? MigrationObstacleOf(Workspace work, Release release)
     {
         var migration = release.Services.FirstOrDefault(entry => HasMigrated(work, release, entry));
-        if (migration is null || IsDown(work) || !StartsOldVersion(work))
+        if (migration is null || IsDown(work) || IsBehindOutage(work, release) || !StartsOldVersion(work))
         {
             return null;
         }
@@ -105,8 +105,16 @@ internal static class RollbackRules
     {
         var hasWorked = RequestVerdicts.Of(work.Service) is { HasPassedTest: true }
             || work.Tasks.Any(task => task.IsWanted() && task.IsServing() && !work.IsDirty(task));
-        return work.Service.Spec.IsRouted() && (RequestVerdicts.FailsRequests(work.Service) || !hasWorked);
+        var servesVisitors = work.Service.Spec.IsRouted() || work.Service.Rollout?.Backend is not null;
+        return servesVisitors && (RequestVerdicts.FailsRequests(work.Service) || !hasWorked);
     }
+
+    // It is the backend of a routed service whose pages fail in every version.
+    private static bool IsBehindOutage(Workspace work, Release release) =>
+        work.Service.Rollout?.Backend is not null
+        && release.Services.Select(entry => work.FindDependency(entry.Name)).Any(site =>
+            site?.Service?.RequestVerdict is { State: RequestVerdict.Types.State.Failed, IsDiverted: false }
+            && TransitiveDependencies.Of(site, site.Service).Exists(backend => backend.Id == work.Service.Id));
 
     private static bool StartsOldVersion(Workspace work)
     {

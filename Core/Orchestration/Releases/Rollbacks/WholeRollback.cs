@@ -2,6 +2,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Slots;
 using Change = SwarmOrleans.Contracts.ReleasedService.Types.Change;
+using Evidence = SwarmOrleans.Contracts.RequestVerdict.Types.Evidence;
 using FailureAction = SwarmOrleans.Contracts.UpdateConfig.Types.FailureAction;
 using Outcome = SwarmOrleans.Contracts.Release.Types.Outcome;
 
@@ -15,6 +16,21 @@ namespace SwarmOrleans.Orchestration.Releases;
 /// <param name="inputOf">The state of a service, by its ID.</param>
 internal sealed class WholeRollback(Release release, ReleaseSpecs specs, Func<string, ServiceInput> inputOf)
 {
+    private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(20);
+
+    /// <summary>The unchanged routed services whose pages still fail after the rollback of other services.</summary>
+    public IEnumerable<ReleasedService> UnrecoveredSites => release.Services
+        .Where(entry => entry is { Change: Change.None, Outcome: Outcome.Failed } && LastRollbackAt is not null)
+        .Where(entry => RequestVerdicts.Of(inputOf(entry.ServiceId).Service) is { Evidence: > Evidence.Doubt });
+
+    // The end of the last ordered rollback; null if none has completed.
+    private DateTimeOffset? LastRollbackAt => release.Services
+        .Where(entry => entry is { GoesBack: true, Outcome: Outcome.RolledBack })
+        .Max(entry => inputOf(entry.ServiceId).Service?.UpdateStatus?.CompletedAt?.ToDateTimeOffset());
+
+    /// <summary>The release does not count as rolled back before the pages that it has broken work again.</summary>
+    public bool AwaitsRecovery(DateTimeOffset now) => now < LastRollbackAt + RecoveryTime && UnrecoveredSites.Any();
+
     /// <summary>Begins the rollback of a running release, if a failure asks for one. True if it has.</summary>
     public bool TryBegin()
     {

@@ -31,7 +31,7 @@ internal static class RevisionStep
         }
 
         Note(work, service.Spec, work.SpecVersion);
-        RevisionMarks.FinishOvertaken(work);
+        RevisionMarks.MarkOvertaken(work);
         var limit = work.Cluster?.Spec?.Orchestration?.RevisionHistoryLimit is { } set and > 0 ? set : DefaultLimit;
         while (revisions.Count > limit)
         {

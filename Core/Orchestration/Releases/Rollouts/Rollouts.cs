@@ -75,6 +75,7 @@ public static class Rollouts
         if (state == State.Updating && next.Rollout is { } rollout)
         {
             next.Rollout = new RolloutStatus { Rule = rollout.Rule, Backend = rollout.Backend };
+            next.Rollout.BackendCheck = rollout.BackendCheck;
         }
 
         return next;

@@ -97,7 +97,9 @@ internal static class UpdateFailure
     }
 
     private static string CauseOf(Workspace work, Slot failed) =>
-        RequestVerdicts.HasFailed(work.Service) ? $"since {work.Service.RequestVerdict.Reason}" : CauseOf(failed);
+        RequestVerdicts.HasFailed(work.Service) || (failed.Overdue && RequestVerdicts.FailsRequests(work.Service))
+            ? $"since {work.Service.RequestVerdict.Reason}"
+            : CauseOf(failed);
 
     private static string CauseOf(Slot failed) => failed.PullError.Length > 0 ? $"before stopping task {failed.TaskId}: {failed.PullError}"
         : failed.Overdue ? $"since task {failed.TaskId} did not run within the progress deadline"

@@ -38,14 +38,20 @@ public sealed class FirstReadinessTests
     }
 
     [Theory]
-    [InlineData(0, "0.0.0.0", false)]
-    [InlineData(9000, "127.0.0.1", false)]
-    [InlineData(9000, "[::]", true)]
-    public async Task Backend_IsReady_OnAnyPortThatOthersReach(uint port, string address, bool isReady)
+    [InlineData("9000", "[::]", false, 0, true)]
+    [InlineData("9000", "127.0.0.1", true, 30, false)]
+    [InlineData("9000 80", "0.0.0.0", false, 29, false)]
+    [InlineData("9000 80", "0.0.0.0", false, 30, true)]
+    [InlineData("80", "0.0.0.0", false, 30, false)]
+    [InlineData("80", "0.0.0.0", true, 30, true)]
+    public async Task Backend_WaitsForItsOldPorts(string ports, string address, bool anyPort, int seconds, bool isReady)
     {
-        var scanner = new Scanner(port) { Address = address };
-        var check = new ReadinessCheck { AnyPort = true };
-        var readiness = new FirstReadiness(scanner, () => check, () => new(), () => { }, new FakeTimeProvider());
+        var time = new FakeTimeProvider();
+        var scanner = new Scanner(9000) { Address = address };
+        var check = new ReadinessCheck(ReadinessLabel.Parse(ports)) { IsOfBackend = true, AnyPort = anyPort };
+        var readiness = new FirstReadiness(scanner, () => check, () => new(), () => { }, time);
+        await readiness.CheckAsync(TestContext.Current.CancellationToken);
+        time.Advance(TimeSpan.FromSeconds(seconds));
         await readiness.CheckAsync(TestContext.Current.CancellationToken);
         Assert.Equal(isReady, readiness.HasPassed);
     }

@@ -44,6 +44,17 @@ public sealed class ServiceRemedyTests : RemedyTest
     }
 
     [Fact]
+    public async Task QuickExits_EndWithAFix()
+    {
+        await CreateAsync("good");
+        var exits = new ContainerLifecycle { Phase = ContainerLifecycle.Types.Phase.Running };
+        exits.ConsecutiveCleanExits = 4;
+        Change<SwarmTask>(Swarm.Serving("web")[0].Id, task => task.Status.Container.Lifecycle = exits);
+
+        await RemedyAsync("fix the error", () => CtlAsync("service update shop_web --image good:2"));
+    }
+
+    [Fact]
     public async Task NoEligibleNode_EndsWithOne()
     {
         await CreateAsync("good --mode global --constraint node.hostname==b");

@@ -31,6 +31,6 @@ internal sealed class FakeProbes(ReleaseWorld world) : ITaskProbes
         });
     }
 
-    public Task<bool> AnswersRequestsAsync(SwarmTask task, CancellationToken cancellationToken) =>
-        Task.FromResult(Backends.Contains(task.Spec.Project.Service));
+    public Task<IReadOnlyList<uint>> FindServerPortsAsync(SwarmTask task, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<uint>>(Backends.Contains(task.Spec.Project.Service) ? [8080] : []);
 }

@@ -157,6 +157,30 @@ public sealed class PageTestTests : VisitedWorldTest
     }
 
     [Fact]
+    public async Task OutageThatTheReleaseEnds_DoesNotExcuseTheNewVersion()
+    {
+        Visitors.Answer = visit => visit.IsNew || World.Serving("db").Count == 0 ? 500 : 200;
+        await World.DeployAsync(Routed("good:1").After("db"), Spec("db", "good"));
+        await World.StopAsync("db");
+        await World.PassAsync(5);
+
+        var release = await World.EndAsync(await World.UpAsync(Routed("good:2").After("db"), Spec("db", "good")));
+
+        Assert.Equal(Outcome.RolledBack, release.Outcome);
+    }
+
+    [Fact]
+    public async Task PageThatReplacesABrokenOne_MustWork()
+    {
+        Visitors.Answer = visit => visit.IsNew ? 400 : 200;
+        await UpdateAsync(AddVolume);
+
+        var release = await World.DeployAsync(Web("good:2", Label(RequestVerdicts.PageLabel, "/products")).WithData());
+
+        Assert.Contains("GET https://shop.internal/products gets status 400 (the label", release.Reason);
+    }
+
+    [Fact]
     public async Task RenamedHost_IsComparedWithTheOldOne()
     {
         Visitors.Answer = visit => visit.IsNew ? 400 : 200;

@@ -86,7 +86,7 @@ public sealed class RequestVerdictTests : VisitedWorldTest
     public async Task RenamedService_IsJudged_AndSoIsAnAttemptedFix(int answer, Outcome outcome)
     {
         await World.DeployAsync(Web("good:1", spec => spec.Annotations.Name = "shop_former"));
-        Visitors.Answer = visit => visit.Image == "good:4" ? 200 : answer;
+        Visitors.Answer = visit => visit.Image is "good:1" or "good:4" ? 200 : answer;
 
         Assert.Equal(outcome, (await World.DeployAsync(Routed("good:2"))).Outcome);
         Assert.Equal(answer == 200, (await World.DeployAsync(Routed("good:3"))).Outcome == Outcome.Succeeded);
@@ -280,7 +280,11 @@ public sealed class RequestVerdictTests : VisitedWorldTest
         Visitors.AreTestsAnswered = false;
         Visitors.TimeoutSeconds = timeout;
         Visitors.Answer = visit => visit.IsNew ? after : before;
-        Assert.Equal(expected, (await UpdateAsync()).Outcome);
+        await World.DeployAsync(Routed("good:1"));
+        await World.PassAsync(30);
+        await World.DeployAsync(Routed("good:2"));
+        await World.PassAsync(60);
+        Assert.Equal(expected, World.History[^1].Outcome);
     }
 
     [Fact]

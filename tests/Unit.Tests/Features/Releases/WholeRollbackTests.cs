@@ -50,6 +50,65 @@ public sealed class WholeRollbackTests() : VisitedWorldTest(new LastingContainer
     }
 
     [Fact]
+    public async Task AfterAMigration_ABackendGoesBack_IfItsFrontEndIsDown()
+    {
+        World.Probes.Backends.Add("api");
+        Visitors.Answer = _ => World.Images("api") == "good:2" ? 500 : 200;
+        await World.DeployAsync(Files("1"));
+
+        var release = await World.DeployAsync(Files("2"));
+
+        Assert.Equal(Outcome.RolledBack, release.Outcome);
+        Assert.Equal("good:1 good:2", Images("api", "worker"));
+
+        static ServiceSpec[] Files(string tag) =>
+        [
+            Migrated($"done:{tag}", "good:1")[0],
+            Spec("api", $"good:{tag}").After("migrate", ServiceDependency.Types.Condition.Completed),
+            Spec("worker", $"good:{tag}"),
+            Routed("good:1").After("api"),
+        ];
+    }
+
+    [Fact]
+    public async Task BrokenFix_ThatOvertakesABrokenBackend_ReturnsToTheLastGoodOne()
+    {
+        Visitors.Answer = _ => World.Images("api") == "good:1" ? 200 : 500;
+        await World.DeployAsync(Routed("good:1").After("api"), Spec("api", "good:1"));
+        await World.StartAsync(Routed("good:1").After("api"), Spec("api", "good:2"));
+        await World.PassAsync(18);
+
+        var release = await World.DeployAsync(Routed("good:1").After("api"), Spec("api", "good:3"));
+
+        Assert.Equal((Outcome.RolledBack, "good:1"), (release.Outcome, World.Images("api")));
+    }
+
+    [Fact]
+    public async Task RollbackThatDoesNotMendTheSite_LeavesTheReleaseFailed()
+    {
+        await World.DeployAsync(Routed("good:1"), Spec("api", "good:1"));
+        var started = await World.StartAsync(Routed("good:1"), Spec("api", "good:2"));
+        Visitors.Answer = _ => 500;
+
+        var release = await World.EndAsync(started);
+
+        Assert.Equal((Outcome.Failed, "good:1"), (release.Outcome, World.Images("api")));
+        Assert.EndsWith("it still fails after the rollback", release.Reason);
+    }
+
+    [Fact]
+    public async Task RestartOfAnotherService_PausesTheWatchForAMinute()
+    {
+        await World.DeployAsync(Routed("good:1"), Spec("worker", "good:1"));
+        await World.UpdateAsync("worker", spec => spec.Task.ForceUpdate++);
+        Visitors.Answer = _ => 500;
+        await World.PassAsync(60);
+        Assert.Equal(Outcome.Succeeded, World.History[^1].Outcome);
+        await World.PassAsync(60);
+        Assert.Equal(Outcome.Failed, World.History[^1].Outcome);
+    }
+
+    [Fact]
     public async Task BackendWithAVolume_Gets20Seconds_AndStays()
     {
         World.Probes.Backends.Add("api");
@@ -84,7 +143,7 @@ public sealed class WholeRollbackTests() : VisitedWorldTest(new LastingContainer
         }
 
         Assert.Equal(fewest, serving.Min());
-        Assert.Equal(isSeen, World.Serving("api")[0].Readiness is { AnyPort: true });
+        Assert.Equal(isSeen, World.Serving("api")[0].Readiness is { IsOfBackend: true, AnyPort: false });
 
         ServiceSpec[] Files(string image) =>
             [Routed("good:1").After("api"), hasData ? Spec("api", image).WithData() : Spec("api", image)];
@@ -156,6 +215,7 @@ public sealed class WholeRollbackTests() : VisitedWorldTest(new LastingContainer
 
     [Theory]
     [InlineData(15, false, Outcome.RolledBack, "good:1")]
+    [InlineData(34, false, Outcome.RolledBack, "good:1")]
     [InlineData(15, true, Outcome.Failed, "good:2")]
     [InlineData(100, false, Outcome.Failed, "good:2")]
     [InlineData(400, false, Outcome.Succeeded, "good:2")]

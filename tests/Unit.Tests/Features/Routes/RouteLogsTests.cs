@@ -119,7 +119,10 @@ public sealed class RouteLogsTests : IAsyncLifetime
         var time = new FakeTimeProvider();
         var response = new ReadAccessLogResponse();
         _nodes.Frozen = "p2";
-        await CommitAsync(new StoreTransaction().Remove<SwarmNode>("p1").Remove<SwarmNode>("n2"));
+
+        // A node that responds could be too late for the clock that the test advances.
+        await CommitAsync(
+            new StoreTransaction().Remove<SwarmNode>("p1").Remove<SwarmNode>("n1").Remove<SwarmNode>("n2"));
 
         var subscription = new AccessLogSubscription(new(), () => Caller.Local, _api.Store, _nodes, time);
         var reading = subscription.RunAsync(CollectAsync, Stop);
