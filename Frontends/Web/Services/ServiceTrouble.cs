@@ -51,7 +51,8 @@ public sealed record ServiceTrouble(PageProblems Problems, SpecChanges? Changes 
             return WithChanges(own, view, running, service);
         }
 
-        var hasFailedIt = entry.Outcome is Outcome.Failed or Outcome.RolledBack;
+        var hasFailedIt =
+            entry is { Outcome: Outcome.Failed } or { Outcome: Outcome.RolledBack, FollowsRollback: false };
         if (!hasFailedIt && own.Items.All(problem => problem.CausedBy != ofRelease.Id))
         {
             return WithChanges(own, view, running, service);
