@@ -61,12 +61,19 @@ internal sealed class WholeRollback(Release release, ReleaseSpecs specs, Func<st
     /// <summary>The same for a failure soon after the release's success.</summary>
     public void BeginLate(ReleasedService cause)
     {
-        const string Reason = "it may use a database or volume, on which its earlier version must not start again";
         var service = inputOf(cause.ServiceId).Service!;
         if (RolloutRules.ConfigOf(service).FailureAction == FailureAction.Rollback)
         {
-            TryBegin(cause, work => ReachesData(work.Service) ? Reason : null);
+            TryBegin(cause, ObstacleOf);
         }
+
+        string? ObstacleOf(Workspace work) => work.Service switch
+        {
+            var other when !HasReleasedTasks(other) => "another command has changed it since the release",
+            var other when ReachesData(other) =>
+                "it may use a database or volume, on which its earlier version must not start again",
+            _ => null,
+        };
     }
 
     private bool TryBegin(ReleasedService cause, Func<Workspace, string?> otherObstacleOf)
@@ -104,7 +111,10 @@ internal sealed class WholeRollback(Release release, ReleaseSpecs specs, Func<st
     private bool IsGoingBack(ReleasedService entry) =>
         entry.Change == Change.Updated
         && inputOf(entry.ServiceId).Service is { Rollout.Failure.Length: > 0 } service
-        && !RolloutRules.HaveSameTasks(service.Spec, specs.Services.First(s => s.ServiceId == service.Id).Spec);
+        && !HasReleasedTasks(service);
+
+    private bool HasReleasedTasks(Service service) => specs.Services.Any(
+        released => released.ServiceId == service.Id && RolloutRules.HaveSameTasks(service.Spec, released.Spec));
 
     // A rollback of this release cannot mend what an earlier one has broken.
     private bool BreaksUnchangedSite(ReleasedService entry) =>

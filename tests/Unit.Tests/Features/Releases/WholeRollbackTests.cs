@@ -237,6 +237,19 @@ public sealed class WholeRollbackTests() : VisitedWorldTest(new LastingContainer
     }
 
     [Fact]
+    public async Task RollbackAfterTheSuccess_KeepsAChangeMadeByHand()
+    {
+        await World.DeployAsync(Routed("good:1"), Spec("worker", "good:1"));
+        await World.DeployAsync(Routed("crash14:2"), Spec("worker", "good:2"));
+        await World.UpdateAsync("worker", spec => spec.Task.Container.Image = "good:3");
+
+        await World.PassAsync(120);
+
+        Assert.Equal("good:1 good:3", Images("web", "worker"));
+        Assert.StartsWith("another command has changed it", StaysBecause(World.History[^1], "worker"));
+    }
+
+    [Fact]
     public async Task SecondCrashWithin30Seconds_RollsBack()
     {
         await World.DeployAsync(Routed("good:1"));
