@@ -7,9 +7,6 @@ namespace SwarmOrleans.Orchestration.Lifecycle;
 /// <summary>Replaces tasks that have ended or whose node cannot run them, as the restart policy says (RST-1 to RST-11).</summary>
 internal static class RestartStep
 {
-    // No event tells a job that its dependency is ready again.
-    private static readonly TimeSpan DependencyRecheck = TimeSpan.FromSeconds(1);
-
     public static void Run(Workspace work)
     {
         foreach (var id in work.Tasks.Select(t => t.Id))
@@ -42,26 +39,12 @@ internal static class RestartStep
     private static bool IsDrainedGracefully(Workspace work, Node? node) =>
         !work.Service.IsJob() && TaskFacts.IsDraining(node);
 
-    // After a power cut, a migration's next attempt would fail while its database is recovering (REL-21).
-    private static bool AwaitsDependency(Workspace work) =>
-        work.Service.IsJob()
-        && work.Service.Spec.DependsOn.Count > 0
-        && work.FindRelease() is not null
-        && work.Service.Spec.DependsOn.Any(
-            other => new DependencyCheck(other, work).Unmet(work.FindDependency) is { Failed: false });
-
     private static void Restart(Workspace work, SwarmTask task, Node? node)
     {
         // A task that fails before its own delay has passed waits for it, or a missing image would be tried without pause.
         if (work.Starts.Find(task.Id) is { } pending && pending.NotBefore.ToDateTimeOffset() > work.Now)
         {
             work.Wake(pending.NotBefore.ToDateTimeOffset());
-            return;
-        }
-
-        if (task.HasEnded() && RestartPolicies.IsDue(work, task) && AwaitsDependency(work))
-        {
-            work.Wake(work.Now + DependencyRecheck);
             return;
         }
 

@@ -86,7 +86,7 @@ public static class ServiceReconciler
 
         EvictionStep.Run(work, input.UsesLockedVolume, hold: null);
         StaleSocketStep.Run(work);
-        if (ConversionStep.Run(work))
+        if (ConversionStep.Run(work) && !JobRetries.AwaitDependency(work))
         {
             StartStep.Run(work);
         }

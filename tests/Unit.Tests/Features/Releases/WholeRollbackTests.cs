@@ -239,8 +239,8 @@ public sealed class WholeRollbackTests() : VisitedWorldTest(new LastingContainer
     [Fact]
     public async Task RollbackAfterTheSuccess_KeepsAChangeMadeByHand()
     {
-        await World.DeployAsync(Routed("good:1"), Spec("worker", "good:1"));
-        await World.DeployAsync(Routed("crash14:2"), Spec("worker", "good:2"));
+        await World.DeployAsync(Routed("good:1"), Spec("worker", "good:1").After("web"));
+        await World.DeployAsync(Routed("crash14:2"), Spec("worker", "good:2").After("web"));
         await World.UpdateAsync("worker", spec => spec.Task.Container.Image = "good:3");
 
         await World.PassAsync(120);
