@@ -34,7 +34,9 @@ internal sealed class ReleaseSeries(int seed) : ManagerFaultScenario
         await World.StartAsync();
         await DeployAsync(Behaviour.Working, Behaviour.Good, version: 1);
         await ExpectAsync(running: 1, Result.Succeeded);
-        await DeployAsync(Behaviour.Working, Behaviour.Crashing, version: 2);
+
+        // After a new migration, the old version of this unrouted app would not start again (REL-19).
+        await DeployAsync(Behaviour.Working, Behaviour.Crashing, version: 2, schema: 1);
         await ExpectAsync(running: 1, Result.RolledBack);
         await DeployAsync(Behaviour.Working, Behaviour.Missing, version: 3);
         await ExpectAsync(running: 1, Result.RolledBack);
@@ -55,9 +57,9 @@ internal sealed class ReleaseSeries(int seed) : ManagerFaultScenario
     private static Annotations NameOf(string service) =>
         new() { Name = $"{Stack}_{service}", Labels = { ["com.docker.stack.namespace"] = Stack } };
 
-    private async Task DeployAsync(string migration, string behaviour, int version)
+    private async Task DeployAsync(string migration, string behaviour, int version, int? schema = null)
     {
-        var migrate = new ServiceSpec(Job("", $"{migration}:{version}")) { Annotations = NameOf("migrate") };
+        var migrate = new ServiceSpec(Job("", $"{migration}:{schema ?? version}")) { Annotations = NameOf("migrate") };
         var condition = ServiceDependency.Types.Condition.Completed;
         var app = new ServiceSpec
         {
