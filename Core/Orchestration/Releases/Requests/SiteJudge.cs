@@ -44,7 +44,7 @@ internal static class SiteJudge
         // New counts of requests alone are not worth a write.
         var isNews = next.State != stored.State || next.Evidence != stored.Evidence || finding.FailsTest;
         next.Reason = isNews || stored.FailsTest ? finding.Reason : stored.Reason;
-        if (next.State == State.Passed && stored.State != State.Passed )
+        if (next.State == State.Passed && stored.State != State.Passed)
         {
             next.Warning = SiteWarnings.Of(site, work.Service);
         }
