@@ -40,6 +40,22 @@ internal sealed class RoutedService
     public Dictionary<string, PasswordTable> Passwords { get; } = [];
 
     /// <summary>Whether one of its own checks sends this method and target.</summary>
-    public bool IsHealthRequest(string method, string target) =>
-        Spec.HealthRequests.Count > 0 && Spec.HealthRequests.Contains($"{method} {target}");
+    public bool IsHealthRequest(string method, string target)
+    {
+        // The proxy asks this for every request, so the loop allocates nothing.
+        var checks = Spec.HealthRequests;
+        for (var index = 0; index < checks.Count; index++)
+        {
+            var check = checks[index];
+            var hasMethod = check.Length > method.Length
+                && check[method.Length] == ' '
+                && check.StartsWith(method, StringComparison.Ordinal);
+            if (hasMethod && check.AsSpan(method.Length + 1).SequenceEqual(target))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 }

@@ -124,10 +124,10 @@ public static class LateFailures
         }
 
         var failed = release.Services.Where(entry => entry.Outcome == Outcome.Failed).ToList();
-        var rollback = release.Number > 1 ? $", or run \"swarmctl stack rollback {release.Stack}\"" : "";
+        var remedy = RollbackRules.RemedyFor(release);
         foreach (var entry in failed)
         {
-            entry.Reason += $"; the release had succeeded, and nothing is rolled back; deploy a fix{rollback}";
+            entry.Reason += $"; the release had succeeded, and nothing is rolled back; {remedy}";
         }
 
         release.Outcome = Outcome.Failed;

@@ -11,7 +11,7 @@ public enum SiteStage
     /// <summary>The service's own rollout waits only for its verdict.</summary>
     ServiceDue,
 
-    /// <summary>So does the whole release.</summary>
+    /// <summary>The whole release waits only for verdicts.</summary>
     ReleaseDue,
 
     /// <summary>The release has succeeded within the last minutes.</summary>

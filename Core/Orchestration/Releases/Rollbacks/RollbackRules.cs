@@ -74,9 +74,12 @@ internal static class RollbackRules
         };
         var hasOldTask = work.Standbys.Count > 0 || work.Tasks.Any(task => task.IsWanted() && task.AwaitsTest);
         var meanwhile = hasOldTask ? ", and the old task answers the visitors" : "";
-        var rollback = release.Number > 1 ? $", or run \"swarmctl stack rollback {release.Stack}\"" : "";
-        return $"nothing is rolled back, because {cause}{meanwhile}; deploy a fix{rollback}";
+        return $"nothing is rolled back, because {cause}{meanwhile}; {RemedyFor(release)}";
     }
+
+    /// <summary>What the user can do about a failed release that stays deployed.</summary>
+    public static string RemedyFor(Release release) =>
+        release.Number > 1 ? $"deploy a fix, or run \"swarmctl stack rollback {release.Stack}\"" : "deploy a fix";
 
     public static bool ChangesOnlyRoutes(Service service) =>
         service.PreviousSpec is { } previous
