@@ -64,6 +64,9 @@ public interface ITaskController : IAsyncDisposable
     /// <summary>The volumes of its image that end with its container; null while that is not known.</summary>
     IReadOnlyList<string>? UnmountedVolumes => null;
 
+    /// <summary>The release series of its database server; empty for none, and null while that is not known.</summary>
+    string? ServerVersion => null;
+
     /// <summary>Null if the task is ready whatever its routed ports do.</summary>
     IPortScanner? PortScanner => null;
 

@@ -11,6 +11,9 @@ public interface IGuardedEngine
     /// <summary>Shared by the guard and the node's reports of its volumes; null if the guard keeps its own.</summary>
     StoredGenerations? Generations => null;
 
+    /// <summary>Set when the node has to report its volumes again; null if it reports none.</summary>
+    AsyncSignal? ReportRequested => null;
+
     /// <summary>Null if the engine cannot tell what its containers run.</summary>
     IContainerPrograms? Programs => null;
 
@@ -36,6 +39,17 @@ public interface IGuardedEngine
 
     /// <summary>Creates the directory of a source that was observed as missing.</summary>
     void CreateSource(string path) => throw new TaskException($"cannot create {path} on this node");
+
+    /// <summary>Where this process finds the files of a volume or bind path; null if it cannot.</summary>
+    Task<string?> LocateFilesAsync(string volume, CancellationToken cancellationToken) =>
+        Task.FromResult<string?>(null);
+
+    /// <summary>Sums up the data files of a task's mounts; null if they cannot be read.</summary>
+    /// <param name="task">The task, its templates expanded.</param>
+    /// <param name="before">Leaves out the files that were created or written since; null for none.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    Task<ulong?> HashDataAsync(SwarmTask task, DateTimeOffset? before, CancellationToken cancellationToken) =>
+        Task.FromResult<ulong?>(0);
 
     /// <summary>Stores an identity durably.</summary>
     /// <returns>False if the volume is gone, or does not have the update's previous identity.</returns>

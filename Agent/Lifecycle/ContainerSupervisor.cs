@@ -16,12 +16,16 @@ internal sealed class ContainerSupervisor
     private readonly ISupervisionPolicy _policy;
     private readonly PortMonitor? _ports;
     private readonly FirstReadiness? _first;
+    private readonly DataChangeCheck _data;
+    private readonly TaskGuard? _guard;
     private readonly TimeProvider _time;
     private TimeSpan _checkPause;
 
     public ContainerSupervisor(SupervisedTask task, TimeProvider time)
     {
         _time = time;
+        _guard = task.Guard;
+        _data = new DataChangeCheck(task, time);
         if (task.Guard is not null)
         {
             _preStartChecks.Add(task.Guard);
@@ -92,6 +96,11 @@ internal sealed class ContainerSupervisor
         catch (Exception e) when (e is not (OperationCanceledException or TaskCompletedException))
         {
             await _policy.AfterErrorAsync(e, cancellationToken);
+            if (e is TaskException { IsTemporary: false })
+            {
+                await _data.CompareAsync(cancellationToken);
+            }
+
             throw;
         }
         finally
@@ -154,6 +163,7 @@ internal sealed class ContainerSupervisor
                 observed, () => _readinessChecks.TrueForAll(check => check.IsReady(observed)), cancellationToken);
         }
 
+        await _data.WhileDownAsync(observed, cancellationToken);
         if (await _policy.WhileDownAsync(observed, cancellationToken) is { } pause)
         {
             return pause;
@@ -166,7 +176,9 @@ internal sealed class ContainerSupervisor
         }
 
         _checkPause = TimeSpan.Zero;
+        await _data.BeforeStartAsync(cancellationToken);
         await _policy.StartAsync(cancellationToken);
+        _guard?.NoteStart();
         return TimeSpan.Zero;
     }
 

@@ -17,6 +17,9 @@ internal sealed class ReplacementPolicy(
     private static readonly ContainerObservation Running = new("", RunState.Running);
     private static readonly ContainerObservation Exited = new("", RunState.Exited);
 
+    private readonly Suspension? _suspension =
+        task.Controller.Restartable is { } restartable ? new Suspension(task, restartable) : null;
+
     // Null once it is known to have no health check.
     private IRestartableContainer? _container = task.Controller.Restartable;
 
@@ -41,6 +44,17 @@ internal sealed class ReplacementPolicy(
         if (!IsRunning && !_isStarted)
         {
             return Created;
+        }
+
+        if (IsRunning && !HasExited && _suspension is { MustStop: true })
+        {
+            await EndStepAsync();
+            await _suspension.StopAsync(cancellationToken);
+        }
+
+        if (_suspension is { HasBegun: true })
+        {
+            return Exited with { Id = Status.Container.ContainerId };
         }
 
         if (IsRunning && _exit is null)
@@ -78,7 +92,8 @@ internal sealed class ReplacementPolicy(
             return TimeSpan.Zero;
         }
 
-        if (task.Controller.NestedVolumes?.Count > Status.NestedVolumes.Count)
+        var hasNewVersion = (task.Controller.ServerVersion ?? Status.ServerVersion) != Status.ServerVersion;
+        if (task.Controller.NestedVolumes?.Count > Status.NestedVolumes.Count || hasNewVersion)
         {
             // An earlier release has started it.
             task.Status.ReportNotes();
@@ -103,6 +118,11 @@ internal sealed class ReplacementPolicy(
             return null;
         }
 
+        if (_suspension is { HasBegun: true })
+        {
+            return task.Assigned().IsSuspended ? Timeout.InfiniteTimeSpan : null;
+        }
+
         await WatchExit(cancellationToken).Result;
         IsComplete = true;
         return TimeSpan.Zero;
@@ -113,6 +133,12 @@ internal sealed class ReplacementPolicy(
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (_suspension is { HasBegun: true })
+        {
+            await _suspension.StartAsync(cancellationToken);
+            return;
+        }
+
         await task.Controller.StartAsync(cancellationToken);
         _isStarted = true;
     }

@@ -25,6 +25,9 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
 
     public SwarmTaskStatus Current => _status;
 
+    /// <summary>The next report has it.</summary>
+    public DataCheck? DataCheck { get; set; } = first.DataCheck;
+
     /// <summary>As <see cref="Current"/>, but it waits until that has been published.</summary>
     public SwarmTaskStatus Published
     {
@@ -100,7 +103,6 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
                 PrefetchedFor = _status.PrefetchedFor,
                 PrefetchError = _status.PrefetchError,
                 RefusesSuccessor = _status.RefusesSuccessor,
-                RefusesLibrary = _status.RefusesLibrary,
                 Warnings = { _status.Warnings.Union(Warnings) },
             };
             AddNotes(status);
@@ -168,7 +170,6 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
                 PrefetchedFor = request.RequestedAt,
                 PrefetchError = error,
                 RefusesSuccessor = refusal is not null,
-                RefusesLibrary = refusal is { IsOfLibrary: true },
             });
         }
     }
@@ -187,6 +188,8 @@ internal sealed class TaskStatusWriter(SwarmTaskStatus first, Action<SwarmTaskSt
         StatusNotes.SetHealthOutput(_status, status, _controller?.HealthOutput ?? "");
         StatusNotes.SetNestedVolumes(_status, status, _controller?.NestedVolumes);
         StatusNotes.SetUnmountedVolumes(_status, status, _controller?.UnmountedVolumes);
+        StatusNotes.SetServerVersion(_status, status, _controller?.ServerVersion);
+        status.DataCheck = DataCheck;
     }
 
     private void PublishNews(SwarmTaskStatus status)

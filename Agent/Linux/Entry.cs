@@ -59,6 +59,10 @@ internal sealed class Entry : IDisposable
         return descriptor < 0 && LastError == NoEntry ? null : new Entry((int)Check(descriptor, "open"));
     }
 
+    /// <summary>The status of a path below this directory; null if it cannot be read.</summary>
+    public FileStatus? StatusOf(string path) =>
+        Statx(Handle, NameOf(path), AtNoFollow, out var status) == 0 ? status : null;
+
     public bool Has(byte[] name) => Statx(Handle, name, AtNoFollow, out _) == 0 || LastError != NoEntry;
 
     /// <summary>Opens a regular file or a directory.</summary>

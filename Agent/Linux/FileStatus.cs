@@ -36,6 +36,18 @@ internal readonly struct FileStatus
     [FieldOffset(48)]
     public readonly long Sectors;
 
+    [FieldOffset(80)]
+    public readonly long BirthSeconds;
+
+    [FieldOffset(88)]
+    public readonly uint BirthNanoseconds;
+
+    [FieldOffset(96)]
+    public readonly long ChangedSeconds;
+
+    [FieldOffset(104)]
+    public readonly uint ChangedNanoseconds;
+
     [FieldOffset(112)]
     public readonly long ModifiedSeconds;
 
@@ -51,6 +63,15 @@ internal readonly struct FileStatus
     [FieldOffset(136)]
     public readonly ulong FileSystem;
 
+    /// <summary>In Unix microseconds; 0 if the file system does not record it.</summary>
+    public long BornAt => Microseconds(BirthSeconds, BirthNanoseconds);
+
+    /// <summary>In Unix microseconds. Unlike the time of the last modification, no program can set it.</summary>
+    public long ChangedAt => Microseconds(ChangedSeconds, ChangedNanoseconds);
+
+    /// <summary>In Unix microseconds.</summary>
+    public long ModifiedAt => Microseconds(ModifiedSeconds, ModifiedNanoseconds);
+
     public FileKind Kind => (FileKind)(Mode & 0xF000);
 
     public uint Permissions => Mode & 0xFFFu;
@@ -59,4 +80,6 @@ internal readonly struct FileStatus
 
     /// <summary>A device's number as the system call mknodat takes it.</summary>
     public uint Device => (Minor & 0xFF) | (Major << 8) | ((Minor & ~0xFFu) << 12);
+
+    private static long Microseconds(long seconds, uint nanoseconds) => (seconds * 1_000_000) + (nanoseconds / 1000);
 }

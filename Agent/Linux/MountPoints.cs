@@ -30,7 +30,10 @@ internal static class MountPoints
             if (isAbove && point.Length >= (found?.MountPoint.Length ?? 0))
             {
                 var root = Unescape(fields[RootField]).TrimEnd('/');
-                found = new MountedPath(point, fields[DeviceField], root + path[point.Length..].TrimEnd('/'));
+                found = new MountedPath(point, fields[DeviceField], root + path[point.Length..].TrimEnd('/'))
+                {
+                    Type = fields.SkipWhile(field => field != "-").ElementAtOrDefault(1) ?? "",
+                };
             }
         }
 
@@ -48,4 +51,8 @@ internal static class MountPoints
 /// <param name="MountPoint">The mount that it is in, without a trailing slash.</param>
 /// <param name="Device">The file system's device numbers.</param>
 /// <param name="Path">From the file system's root. That of a deleted mount source ends with <c>//deleted</c>.</param>
-internal sealed record MountedPath(string MountPoint, string Device, string Path);
+internal sealed record MountedPath(string MountPoint, string Device, string Path)
+{
+    /// <summary>The type of the file system, such as ext4.</summary>
+    public string Type { get; init; } = "";
+}

@@ -32,7 +32,7 @@ internal static partial class Syscalls
 
     // Older C libraries have no functions for these three.
     public static long Statx(SafeFileHandle directory, ReadOnlySpan<byte> name, int flags, out FileStatus status) =>
-        Syscall(IsArm ? 291 : 332, directory, name, flags, 0x7FF, out status);
+        Syscall(IsArm ? 291 : 332, directory, name, flags, 0xFFF, out status);
 
     public static long GetEntries(SafeFileHandle directory, Span<byte> buffer) =>
         Syscall(IsArm ? 61 : 217, directory, buffer, buffer.Length);

@@ -9,6 +9,7 @@ namespace SwarmOrleans.Agent.Volumes;
 internal static class BindLineage
 {
     private const int LineageLength = 24;
+    private const int OnlyCreate = 1;
 
     private static ReadOnlySpan<byte> LineageAttribute => "user.swarmorleans.lineage\0"u8;
 
@@ -22,7 +23,7 @@ internal static class BindLineage
         _ = Syscalls.SetAttribute(directory.Path, LineageAttribute, value, value.Length, 0);
     }
 
-    /// <summary>Adds what identifies a directory, if a backup has given it a lineage.</summary>
+    /// <summary>Adds what identifies a directory, if it has a lineage.</summary>
     public static void Add(ObservedSource source, string path)
     {
         using var directory = Entry.OpenRoot(path);
@@ -30,6 +31,23 @@ internal static class BindLineage
         {
             source.Lineage = lineage;
             source.Inode = directory.Status.Inode;
+        }
+    }
+
+    /// <summary>Gives a directory a lineage, where that is possible.</summary>
+    public static void Mark(string path)
+    {
+        try
+        {
+            using var directory = Entry.OpenRoot(path);
+            Of(directory);
+
+            // After a power cut, the directory must not pass for another one.
+            DurableFile.FlushDirectory(directory.SharedPath);
+        }
+        catch (IOException)
+        {
+            // The next report tries again.
         }
     }
 
@@ -42,7 +60,8 @@ internal static class BindLineage
 
         var lineage = RandomNumberGenerator.GetHexString(LineageLength, lowercase: true);
         var value = Encoding.ASCII.GetBytes(lineage);
-        return Syscalls.SetAttribute(directory.Path, LineageAttribute, value, value.Length, 0) == 0 ? lineage : "";
+        _ = Syscalls.SetAttribute(directory.Path, LineageAttribute, value, value.Length, OnlyCreate);
+        return StoredLineageOf(directory) ?? "";
     }
 
     // An attribute is restored with the directory, and is gone from one that was deleted and created again.

@@ -16,6 +16,9 @@ internal sealed class HostSources(string root, string mountTable, TimeProvider t
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(10);
 
+    private static readonly string[] SharedTypes =
+        ["nfs", "nfs4", "cifs", "smb3", "ceph", "fuse.ceph-fuse", "fuse.glusterfs", "gfs2", "ocfs2", "lustre"];
+
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Task> _hanging = [];
 
@@ -71,11 +74,7 @@ internal sealed class HostSources(string root, string mountTable, TimeProvider t
             }
             while (source.MountPoint != MountPointOf(source.Path));
 
-            if (!source.IsEmpty && Directory.Exists(root + source.Path))
-            {
-                BindLineage.Add(source, root + source.Path);
-            }
-
+            Describe(source);
             return source;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
@@ -83,6 +82,9 @@ internal sealed class HostSources(string root, string mountTable, TimeProvider t
             return null;
         }
     }
+
+    /// <summary>A host's path as this process reaches it, without symbolic links.</summary>
+    public string PathOf(string path) => root + Resolve(path);
 
     /// <summary>Whether a path exists, and is no directory.</summary>
     public bool IsFile(string path) => File.Exists(root + path);
@@ -118,6 +120,37 @@ internal sealed class HostSources(string root, string mountTable, TimeProvider t
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
             return true;
+        }
+    }
+
+    private void Describe(ObservedSource source)
+    {
+        var path = root + source.Path;
+        source.IsFile = File.Exists(path);
+        source.IsShared = SharedTypes.Contains(MountPoints.Locate(source.Path, File.ReadLines(mountTable))?.Type);
+        if (LostBindSources.IsClearedAtBoot(source.Path))
+        {
+            source.BootId = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
+        }
+
+        if (Directory.Exists(path))
+        {
+            BindLineage.Add(source, path);
+        }
+
+        // Other machines write to a shared file system unseen.
+        source.LastChange = source.IsShared ? long.MaxValue : LastChangeOf(source);
+    }
+
+    private long LastChangeOf(ObservedSource source)
+    {
+        try
+        {
+            return source.IsEmpty ? 0 : FileTrees.LastChangeOf(root + source.Path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return long.MaxValue;
         }
     }
 

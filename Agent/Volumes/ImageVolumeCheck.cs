@@ -41,7 +41,19 @@ internal static class ImageVolumeCheck
 
         var name = SwarmImage.EngineNameOf(spec.Image);
         var image = await Errors.TranslateAsync(() => client.Images.InspectImageAsync(name, cancellationToken));
-        var targets = AnonymousVolumes.Unmounted(spec, image.Config?.Volumes?.Keys ?? []);
+        var declared = (image.Config?.Volumes?.Keys ?? []).ToList();
+
+        // A path keeps its data when the image stops declaring it.
+        var dropped = AnonymousVolumes.ImageTargetsOf(spec).Except(AnonymousVolumes.Unmounted(spec, declared)).ToList();
+        foreach (var mount in DataMounts.Of(task.Spec, task.JobIteration is not null))
+        {
+            if (dropped.Contains(mount.Target) && await IsWrittenAsync(client, mount.Source, cancellationToken))
+            {
+                declared.Add(mount.Target);
+            }
+        }
+
+        var targets = AnonymousVolumes.Unmounted(spec, declared);
         if (targets.Count > AnonymousVolumes.MaxPerImage)
         {
             throw new TaskException($"its image declares more than {AnonymousVolumes.MaxPerImage} volumes");
@@ -51,5 +63,13 @@ internal static class ImageVolumeCheck
         {
             throw new ImageVolumesException(new ImageVolumes { Targets = { targets } });
         }
+    }
+
+    private static async Task<bool> IsWrittenAsync(
+        DockerClient client, string name, CancellationToken cancellationToken)
+    {
+        var found = await Errors.TranslateAsync(
+            () => client.Volumes.InspectAsync(name, cancellationToken).OrNullAsync());
+        return found is not null && !UnwrittenVolumes.IsUnwritten(Path.GetDirectoryName(found.Mountpoint)!);
     }
 }

@@ -23,6 +23,7 @@ public sealed partial class LocalVolumeAgent : IDisposable
     private readonly AsideVolumes _asides;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private Task _engineChange = Task.CompletedTask;
     private string _lastError = "";
     private string? _root;
     private long? _protectionFailedAt;
@@ -54,6 +55,8 @@ public sealed partial class LocalVolumeAgent : IDisposable
     {
         (VolumeInventory? Inventory, long At) last = default;
         var asked = new LocalVolumeResponse();
+        var requested = Identities?.ReportRequested ?? new AsyncSignal();
+        using var writes = new FirstWrites(requested.Set);
         while (true)
         {
             try
@@ -68,6 +71,7 @@ public sealed partial class LocalVolumeAgent : IDisposable
                 var inventory = new VolumeInventory { Local = { all.Local.Where(IsReported) }, Remote = { all.Remote } };
                 await AddIdentitiesAsync(inventory, cancellationToken);
                 await AddSourcesAsync(inventory, all, asked.WatchedPaths, cancellationToken);
+                inventory.Written.AddRange(writes.Written.Where(inventory.Sources.ContainsKey));
                 var interval = RefreshInterval;
                 if (!inventory.Equals(last.Inventory) || _time.GetElapsedTime(last.At) >= RefreshInterval)
                 {
@@ -82,7 +86,8 @@ public sealed partial class LocalVolumeAgent : IDisposable
 
                     var hasNewPaths = response.WatchedPaths.Except(asked.WatchedPaths).Any();
                     asked = response;
-                    if (await StoreIdentitiesAsync(response.Updates, cancellationToken) || hasNewPaths)
+                    var hasNewWatch = await WatchAsync(writes, inventory, response, cancellationToken);
+                    if (await StoreIdentitiesAsync(response.Updates, cancellationToken) || hasNewPaths || hasNewWatch)
                     {
                         interval = MinInterval;
                     }
@@ -92,7 +97,7 @@ public sealed partial class LocalVolumeAgent : IDisposable
                     }
                 }
 
-                if (asked.AwaitsSource && interval > RetryInterval)
+                if ((asked.AwaitsSource || !writes.IsComplete) && interval > RetryInterval)
                 {
                     interval = RetryInterval;
                 }
@@ -100,7 +105,10 @@ public sealed partial class LocalVolumeAgent : IDisposable
                 await _staging.RemoveAbandonedAsync(all.Local, cancellationToken);
                 _lastError = "";
                 await Task.Delay(MinInterval, _time, cancellationToken);
-                await _engine.WaitForChangeAsync(interval, cancellationToken);
+                if (await WaitAsync(requested, interval, cancellationToken))
+                {
+                    last = default;
+                }
             }
             catch (Exception e) when (e is RpcException or TaskException && !cancellationToken.IsCancellationRequested)
             {
@@ -117,6 +125,50 @@ public sealed partial class LocalVolumeAgent : IDisposable
 
     /// <inheritdoc />
     public void Dispose() => (_engine as IDisposable)?.Dispose();
+
+    // True if a report was requested. The engine's signal has one waiter, which outlasts a request.
+    private async Task<bool> WaitAsync(AsyncSignal requested, TimeSpan interval, CancellationToken cancellationToken)
+    {
+        if (_engineChange.IsCompleted)
+        {
+            _engineChange = _engine.WaitForChangeAsync(RefreshInterval, cancellationToken);
+        }
+
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var request = requested.WaitAsync(interval, _time, ended.Token);
+        await Task.WhenAny(_engineChange, request);
+        ended.Cancel();
+        await ((Task)request).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        cancellationToken.ThrowIfCancellationRequested();
+        return request is { IsCompletedSuccessfully: true, Result: true };
+    }
+
+    // True if the report may be out of date now.
+    private async Task<bool> WatchAsync(
+        FirstWrites writes, VolumeInventory inventory, LocalVolumeResponse asked, CancellationToken cancellationToken)
+    {
+        if (Identities is null)
+        {
+            return false;
+        }
+
+        await Identities.MarkSourcesAsync(asked.Unmarked, cancellationToken);
+        var marked = await Identities.ObserveReadableAsync(asked.Unmarked, cancellationToken);
+        var places = new List<FirstWrites.Place>();
+        foreach (var name in asked.Unwritten.Distinct())
+        {
+            if (await Identities.LocateFilesAsync(name, cancellationToken) is { } path)
+            {
+                var lineage = inventory.Sources.GetValueOrDefault(name)?.Lineage;
+                places.Add(new(name, path, lineage ?? inventory.Identities.GetValueOrDefault(name)?.Id ?? ""));
+            }
+        }
+
+        var hasNewLineage = marked.Any(
+            source => source.Value.Lineage != inventory.Sources.GetValueOrDefault(source.Key, source.Value).Lineage);
+        return writes.Watch(places) || hasNewLineage;
+    }
 
     private static bool IsReported(string name) =>
         !StagingArea.IsStaging(name) && !name.StartsWith(SpoolPrefix, StringComparison.Ordinal);
@@ -186,6 +238,11 @@ public sealed partial class LocalVolumeAgent : IDisposable
             if (IdentityFiles.Read(Path.Combine(root, name)) is { } identity)
             {
                 inventory.Identities.Add(name, identity);
+            }
+
+            if (UnwrittenVolumes.IsUnwritten(Path.Combine(root, name)))
+            {
+                inventory.Unwritten.Add(name);
             }
 
             return Task.CompletedTask;

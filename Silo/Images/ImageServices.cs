@@ -30,6 +30,7 @@ internal static class ImageServices
         services.AddRpc<ImageTransferService>(LargestRequest);
         services.AddBackground(KeepBlobsAsync);
         services.AddLeaderLoop((store, s) => new ImageExpiryLoop(store, s.Time(), s.Logger<ImageExpiryLoop>()));
+        services.AddLeaderLoop((store, s) => new TagCheckLoop(store, s.Get<ManagerOptions>().Registries, s.Time()));
     }
 
     private static async Task KeepBlobsAsync(IServiceProvider s, CancellationToken cancellationToken)

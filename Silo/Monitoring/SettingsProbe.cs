@@ -1,5 +1,6 @@
 using SwarmOrleans.Control.Access;
 using SwarmOrleans.Control.Clusters;
+using SwarmOrleans.Control.Images;
 using SwarmOrleans.Control.Networks;
 using SwarmOrleans.Control.Problems;
 using SwarmOrleans.Control.Routes;
@@ -27,6 +28,7 @@ internal sealed class SettingsProbe(ISwarmStore store, TimeProvider time) : IPro
                 .. TrafficProblems.Of(view),
             .. GossipFault.Of(view),
                 .. PortProblems.Of(view),
+            .. MovedTags.ProblemsOf(view),
                 .. ClusterVolumeProblems.Of(view),
                 .. RouteProblems.OfSettings(view, now),
             ]);

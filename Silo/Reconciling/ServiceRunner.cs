@@ -80,6 +80,7 @@ public sealed class ServiceRunner(ISwarmStore store, IIdSource ids, TimeProvider
         FindDependency = name => view.FindByName<Service>(name) is { } dependency ? InputOf(view, dependency.Id) : null,
         FindRelease = () => view.RunningReleaseOf(serviceId),
         UsesLockedVolume = VolumeLocks.LockTest(view),
+        IsBeingBackedUp = task => VolumeLocks.IsBeingBackedUp(view, task),
         HasLostItsClaim = task => LocalVolumeQueries.IsClaimedElsewhere(view, task),
         AwaitedFor = taskId => _awaitedStops.For(serviceId, taskId),
         Now = time.GetUtcNow(),

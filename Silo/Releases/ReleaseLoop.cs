@@ -87,11 +87,6 @@ public sealed class ReleaseLoop(ISwarmStore store, IIdSource ids, TimeProvider t
             _watchesCrashes = recent.Count > 0;
         }
 
-        var amended = running.Select(release => ReleaseDecisions.AmendedSpecs(view, release)).OfType<ReleaseSpecs>();
-        return
-        [
-            .. amended.Select(specs => new StoreTransaction().Update(specs)),
-            .. decided.OfType<Release>().Select(next => ReleaseDecisions.Store(view, next)),
-        ];
+        return [.. decided.OfType<Release>().Select(next => ReleaseDecisions.Store(view, next))];
     }
 }

@@ -47,6 +47,14 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
             ? await planner.PlanAsync(stacks, request, context.CancellationToken)
             : await stacks.ReleaseAsync(request, context.CancellationToken);
         var changes = deployed.Changes;
+        foreach (var change in changes.Where(change => change.Kind == "service"))
+        {
+            if (pinned.Notes.TryGetValue(change.Name, out var note))
+            {
+                change.Note = change.Note.Length > 0 ? $"{note}; {change.Note}" : note;
+            }
+        }
+
         if (Protection is not null && !request.DryRun)
         {
             var ids = changes.Select(change => change.Id).ToList();
@@ -67,6 +75,22 @@ public sealed class StackService(StackDeployments stacks, StackRemovals removals
     /// <inheritdoc />
     public override Task<RemoveStackResponse> RemoveStack(RemoveStackRequest request, ServerCallContext context) =>
         UseCaseErrors.AnswerAsync(() => removals.RemoveAsync(request.Name, context.CancellationToken));
+
+    /// <inheritdoc />
+    public override Task<RecordPullResponse> RecordPull(RecordPullRequest request, ServerCallContext context) =>
+        UseCaseErrors.AnswerAsync(async () =>
+        {
+            await stacks.RecordPullAsync(request, context.CancellationToken);
+            return new RecordPullResponse();
+        });
+
+    /// <inheritdoc />
+    public override Task<ForgetDataResponse> ForgetData(ForgetDataRequest request, ServerCallContext context) =>
+        UseCaseErrors.AnswerAsync(async () =>
+        {
+            await removals.ForgetDataAsync(request, context.CancellationToken);
+            return new ForgetDataResponse();
+        });
 
     private async Task<IReadOnlyList<string>> StoreImagesAsync(
         DeployStackRequest request, CancellationToken cancellationToken)

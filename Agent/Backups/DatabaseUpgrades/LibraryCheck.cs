@@ -3,7 +3,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Backups;
 
-/// <summary>Tells whether a moved tag would change the C library under a running PostgreSQL (BAK-111).</summary>
+/// <summary>Tells whether another image would change the C library under a running PostgreSQL (BAK-111).</summary>
 /// <param name="task">The running server.</param>
 /// <param name="probeAsync">Describes its image.</param>
 /// <param name="askAsync">Lists its databases that depend on the library; null if the server does not tell.</param>
@@ -12,11 +12,10 @@ internal sealed class LibraryCheck(
 {
     private const int FirstRecordingMajor = 15;
 
-    /// <returns>Null if the library stays, if no database depends on it, or if the tag is another one.</returns>
+    /// <returns>Null if the library stays, or if no database depends on it.</returns>
     public async Task<SuccessorRefusal?> FindRefusalAsync(ContainerSpec next, PostgresImage image)
     {
-        var tag = next.Image.Split('@')[0];
-        if (tag != task.Spec.Container.Image.Split('@')[0] || image.Library.Length == 0)
+        if (image.Library.Length == 0)
         {
             return null;
         }
@@ -33,14 +32,15 @@ internal sealed class LibraryCheck(
             return null;
         }
 
+        var tag = next.Image.Split('@')[0];
         var name = task.ServiceAnnotations.Name;
         var example = running.Release.Length > 0 ? $", such as {running.Major}-{running.Release}" : "";
         var rebuild = running.Major >= FirstRecordingMajor
             ? "as \"swarmctl status\" then says"
             : "with reindexdb --all";
-        var reason = $"{tag} now has {image.Library} instead of {running.Library}, which can break the indexes on "
+        var reason = $"{tag} has {image.Library} instead of {running.Library}, which can break the indexes on "
             + $"text, so the server keeps its image; name a tag with {running.Library}{example}, or move on: "
             + $"run \"swarmctl service stop {name}\", deploy again, and rebuild the indexes {rebuild}";
-        return new SuccessorRefusal(reason, IsOfLibrary: true);
+        return new SuccessorRefusal(reason);
     }
 }

@@ -9,6 +9,7 @@ using SwarmOrleans.Agent.Networks;
 using SwarmOrleans.Agent.TaskLogs;
 using SwarmOrleans.Agent.Volumes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Databases;
 using ContainerSpec = SwarmOrleans.Contracts.ContainerSpec;
 using ContainerStatus = SwarmOrleans.Contracts.ContainerStatus;
 using PortStatus = SwarmOrleans.Contracts.PortStatus;
@@ -42,6 +43,8 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
     public IReadOnlyList<string>? NestedVolumes { get; private set; }
 
     public IReadOnlyList<string>? UnmountedVolumes { get; private set; }
+
+    public string? ServerVersion { get; private set; }
 
     public IPortScanner? PortScanner => engine.Routing.ChecksPorts
         ? new ContainerPortScanner(InspectAsync, engine.Routing, container => overlay?.ProxyTargetOf(container))
@@ -99,7 +102,8 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
                 var parameters = ContainerMapper.Map(await engine.ApiMounts.RedirectAsync(pulled), files, traits);
                 parameters.Env = [.. secrets, .. parameters.Env ?? []];
                 await engine.LogLimit.ApplyAsync(parameters, task.NodeId);
-                await engine.Networks.CreateAsync(task, parameters, CreateContainerAsync);
+                await UnwrittenVolumes.MarkAsync(
+                    engine.Client, task, () => engine.Networks.CreateAsync(task, parameters, CreateContainerAsync));
             },
             cancellationToken);
     }
@@ -369,6 +373,7 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
                 var container = await _containers.InspectContainerAsync(id, cancellationToken);
                 NestedVolumes ??= ImageVolumeCheck.NestedAmong(_spec, container.Config?.Volumes?.Keys ?? []);
                 UnmountedVolumes ??= ImageVolumeCheck.UnmountedAmong(_spec, container.Config?.Volumes?.Keys ?? []);
+                ServerVersion ??= ServerVersions.Of(_spec, container.Config?.Env ?? []);
                 return container;
             }
             catch (DockerApiException e) when (e.StatusCode == HttpStatusCode.NotFound)

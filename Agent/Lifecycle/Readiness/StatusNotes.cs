@@ -78,6 +78,16 @@ internal static class StatusNotes
         }
     }
 
+    /// <summary>The message changes only for a task that an earlier release has started without that report.</summary>
+    public static void SetServerVersion(SwarmTaskStatus previous, SwarmTaskStatus next, string? version)
+    {
+        next.ServerVersion = version ?? previous.ServerVersion;
+        if (previous.State == TaskState.Running && next.ServerVersion != previous.ServerVersion)
+        {
+            next.Message += $"; its image has {next.ServerVersion}";
+        }
+    }
+
     public static void SetListened(SwarmTaskStatus previous, SwarmTaskStatus next, bool hasListened)
     {
         next.HasListened = previous.HasListened || hasListened;

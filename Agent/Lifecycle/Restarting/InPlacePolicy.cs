@@ -49,8 +49,17 @@ internal sealed class InPlacePolicy(
         ? new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.None }
         : task.Assigned().Spec.Restart;
 
-    private ServiceCommand? NewCommand =>
-        task.Assigned().Command is { } command && command.Sequence > _lifecycle.CommandSequence ? command : null;
+    // A command waits for the end of a suspension.
+    private ServiceCommand? NewCommand => task.Assigned() is { IsSuspended: false, Command: { } command }
+        && command.Sequence > _lifecycle.CommandSequence ? command : null;
+
+    // What begins or ends a suspension (VOL-6); null if the container is as it should be.
+    private ServiceCommand? SuspensionCommand => (task.Assigned().IsSuspended, _lifecycle) switch
+    {
+        (true, { Phase: not Phase.Stopped }) => new() { Action = Action.Stop, Sequence = _lifecycle.CommandSequence },
+        (false, { IsSuspended: true }) => new() { Action = Action.Start, Sequence = _lifecycle.CommandSequence },
+        _ => null,
+    };
 
     /// <summary>Carries out the service's command first.</summary>
     public async Task<ContainerObservation> ObserveAsync(CancellationToken cancellationToken)
@@ -64,6 +73,16 @@ internal sealed class InPlacePolicy(
                 _lifecycle = RestartRules.AfterStart(_lifecycle, observed);
                 _refusal = null;
                 routedPorts?.Wake();
+            }
+
+            if (SuspensionCommand is { } suspension)
+            {
+                // Stored before the stop, so that a restarted agent starts the container again.
+                _lifecycle = new ContainerLifecycle(_lifecycle) { IsSuspended = true };
+                Report(observed);
+                await CarryOutAsync(suspension, observed, cancellationToken);
+                _lifecycle = new ContainerLifecycle(_lifecycle) { IsSuspended = suspension.Action == Action.Stop };
+                continue;
             }
 
             if (NewCommand is not { } command)
@@ -144,7 +163,7 @@ internal sealed class InPlacePolicy(
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (NewCommand is not null)
+        if ((NewCommand ?? SuspensionCommand) is not null)
         {
             // It has come during the checks.
             return;

@@ -206,6 +206,7 @@ internal static class RestartRules
             Phase.Unhealthy => "unhealthy container",
             Phase.Restarting when container.Pid != 0 => "restarting: unhealthy container",
             Phase.Restarting when exit is not null => $"restarting after {exit}",
+            Phase.Stopped when container.Lifecycle.IsSuspended => "stopped for a backup of its volume",
             Phase.Stopped => StopReasonOf(container.Lifecycle.LastExit),
             Phase.Paused => "paused through the engine",
             _ => "",

@@ -20,6 +20,8 @@ internal sealed class MountingController(ITaskController inner, SwarmTask task, 
 
     public IReadOnlyList<string>? UnmountedVolumes => inner.UnmountedVolumes;
 
+    public string? ServerVersion => inner.ServerVersion;
+
     public IPortScanner? PortScanner => inner.PortScanner;
 
     public string HealthOutput => inner.HealthOutput;

@@ -26,6 +26,8 @@ internal sealed class DockerGuardedEngine(IEngine engine, bool isLocal) : IGuard
 
     public StoredGenerations Generations { get; } = new();
 
+    public AsyncSignal ReportRequested { get; } = new();
+
     public IContainerPrograms Programs { get; } = new DockerContainerPrograms(engine.Client, isLocal);
 
     public async Task<IReadOnlyList<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken)
@@ -85,6 +87,7 @@ internal sealed class DockerGuardedEngine(IEngine engine, bool isLocal) : IGuard
         try
         {
             observed.Identity = presence == Presence.Present ? IdentityFiles.Read(directory) : null;
+            observed.IsUnwritten = presence == Presence.Present && UnwrittenVolumes.IsUnwritten(directory);
         }
         catch (UnauthorizedAccessException)
         {
@@ -107,12 +110,49 @@ internal sealed class DockerGuardedEngine(IEngine engine, bool isLocal) : IGuard
             path = await InspectAsync(volume, cancellationToken) is { } found ? DeviceOf(found) : "";
         }
 
-        // An agent in a container without the host's PID namespace sees only some of the machine's paths.
-        _seesHost ??= isLocal
-            && await OwnContainer.InspectAsync(_client, cancellationToken) is null or { HostConfig.PidMode: "host" };
-        return _seesHost.Value && path.Length > 0
-            ? await HostSources.Local.ObserveAsync(path, cancellationToken)
-            : null;
+        var isVisible = path.Length > 0 && await SeesHostAsync(cancellationToken);
+        return isVisible ? await HostSources.Local.ObserveAsync(path, cancellationToken) : null;
+    }
+
+    public async Task<string?> LocateFilesAsync(string volume, CancellationToken cancellationToken)
+    {
+        var path = volume;
+        if (!LocalMounts.IsBind(volume))
+        {
+            var found = await InspectAsync(volume, cancellationToken);
+            if (found is null or { Driver: "local", Options: null or { Count: 0 } })
+            {
+                return Directory.Exists(found?.Mountpoint) ? found.Mountpoint : null;
+            }
+
+            path = DeviceOf(found);
+        }
+
+        return path.Length > 0 && await SeesHostAsync(cancellationToken) ? HostSources.Local.PathOf(path) : null;
+    }
+
+    public async Task<ulong?> HashDataAsync(SwarmTask task, DateTimeOffset? before, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var roots = new List<(string, string)>();
+            foreach (var mount in DataMounts.Of(task.Spec))
+            {
+                if (await LocateFilesAsync(mount.Source, cancellationToken) is not { } path)
+                {
+                    return null;
+                }
+
+                roots.Add((DataMounts.TargetOf(mount), Path.Join(path, mount.VolumeOptions?.Subpath)));
+            }
+
+            var microseconds = (before - DateTimeOffset.UnixEpoch)?.Ticks / TimeSpan.TicksPerMicrosecond;
+            return await Task.Run(() => DataFiles.HashOf(roots, microseconds)).WaitAsync(cancellationToken);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or TaskException)
+        {
+            return null;
+        }
     }
 
     public void CreateSource(string path) => HostSources.Local.Create(path);
@@ -130,6 +170,10 @@ internal sealed class DockerGuardedEngine(IEngine engine, bool isLocal) : IGuard
             throw new TaskException($"cannot store the identity of volume {update.Volume}: {e.Message}", inner: e);
         }
     }
+
+    // An agent in a container without the host's PID namespace sees only some of the machine's paths.
+    private async Task<bool> SeesHostAsync(CancellationToken cancellationToken) => _seesHost ??= isLocal
+        && await OwnContainer.InspectAsync(_client, cancellationToken) is null or { HostConfig.PidMode: "host" };
 
     private static EngineContainer Describe(ContainerListResponse container, IReadOnlyList<string> writes)
     {

@@ -11,6 +11,9 @@ internal static class LostBindSources
 {
     private static readonly string[] ClearedAtBoot = ["/tmp/", "/var/tmp/", "/var/lock/"];
 
+    public static bool IsClearedAtBoot(string path) =>
+        Array.Exists(ClearedAtBoot, prefix => path.StartsWith(prefix, StringComparison.Ordinal));
+
     /// <returns>Null if the task has them all.</returns>
     public static async Task<GuardDecision?> CheckAsync(
         IGuardedEngine engine, SwarmTask task, CancellationToken cancellationToken)
@@ -20,7 +23,7 @@ internal static class LostBindSources
             var path = LocalMounts.Normalize(mount.Source);
             var holdsData = mount.Type == Mount.Types.Type.Bind
                 && LocalMounts.IsLocal(mount)
-                && !Array.Exists(ClearedAtBoot, prefix => path.StartsWith(prefix, StringComparison.Ordinal));
+                && !IsClearedAtBoot(path);
             if (holdsData && await engine.ObserveSourceAsync(path, cancellationToken) is { IsMissing: true })
             {
                 var remedy = "mount its disk, or create the directory to start empty";

@@ -27,6 +27,20 @@ internal static class SourceObservations
         return sources;
     }
 
+    /// <summary>Gives each directory a lineage, unless it has one or its file system cannot store that.</summary>
+    public static async Task MarkSourcesAsync(
+        this IGuardedEngine engine, IEnumerable<string> volumes, CancellationToken cancellationToken)
+    {
+        foreach (var (volume, source) in await engine.ObserveReadableAsync(volumes, cancellationToken))
+        {
+            var isUnmarked = source is { IsMissing: false, IsFile: false, Lineage: "" };
+            if (isUnmarked && await engine.LocateFilesAsync(volume, cancellationToken) is { } path)
+            {
+                BindLineage.Mark(path);
+            }
+        }
+    }
+
     /// <summary>Leaves out those that do not answer.</summary>
     public static async Task<Dictionary<string, ObservedSource>> ObserveReadableAsync(
         this IGuardedEngine engine, IEnumerable<string> volumes, CancellationToken cancellationToken)

@@ -50,10 +50,24 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
         }
     }
 
+    /// <summary>The engine may have created a source for the start, and the container may write from now on.</summary>
+    public void NoteStart()
+    {
+        if (DataMounts.Of(task.Spec).Any())
+        {
+            engine.ReportRequested?.Set();
+        }
+    }
+
+    /// <inheritdoc cref="IGuardedEngine.HashDataAsync"/>
+    public Task<ulong?> HashDataAsync(DateTimeOffset? before, CancellationToken cancellationToken) =>
+        engine.HashDataAsync(task, before, cancellationToken);
+
     /// <summary>The container runs, or has just been started.</summary>
     public async Task RememberAsync(CancellationToken cancellationToken)
     {
         _copies = await ObserveAsync(cancellationToken);
+        await MarkSourcesAsync(cancellationToken);
         var sources = await engine.ObserveReadableAsync(SourceObservations.NamesOf(task), cancellationToken);
 
         // A container keeps a disk that is unmounted under it, so an empty source may not be the one that it runs on.
@@ -80,11 +94,18 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
             var sources = await engine.ObserveSourcesAsync(task, cancellationToken);
             var isUnchanged = _copies is not null
                 && _copies.Zip(await ObserveAsync(cancellationToken)).All(Continues)
-                && sources.All(source => HasMountPointIn(_sources, source));
+                && sources.All(source => HasMountPointIn(_sources, source) && IsSameDirectory(source));
             var decision = await guard.CheckStartAsync(task, container.Id, isUnchanged, cancellationToken);
             _admitted = decision.Waits ? [] : sources;
             return decision;
         });
+    }
+
+    private async Task MarkSourcesAsync(CancellationToken cancellationToken)
+    {
+        var mounts = DataMounts.Of(task.Spec)
+            .Where(mount => LocalMounts.IsBind(mount.Source) || LocalMounts.BoundDirectoryOf(mount) is not null);
+        await engine.MarkSourcesAsync(mounts.Select(mount => mount.Source), cancellationToken);
     }
 
     private async Task<GuardDecision> DecideAsync(Func<Task<GuardDecision>> check)
@@ -132,6 +153,14 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
 
         return copy.Known.Identity is not { } known
             || (copy.Now.Identity?.Id == known.Id && copy.Now.Identity.Generation >= known.Generation);
+    }
+
+    // A directory that has been replaced has no lineage, or another one.
+    private bool IsSameDirectory(KeyValuePair<string, ObservedSource> source)
+    {
+        var known = _sources.GetValueOrDefault(source.Key);
+        var isData = DataMounts.Of(task.Spec).Any(mount => mount.Source == source.Key);
+        return !isData || (source.Value.IsMissing == known?.IsMissing && source.Value.Lineage == known.Lineage);
     }
 
     private static bool HasMountPointIn(

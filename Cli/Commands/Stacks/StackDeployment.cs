@@ -22,7 +22,8 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
     private readonly Option<bool> _login = new("--with-registry-auth") { Description = "send the registry credentials from \"docker login\" to the nodes" };
     private readonly Option<string> _resolve = new("--resolve-image")
     {
-        Description = "when to query the registry and pin images to their digests: never, changed or always",
+        Description = "when to pin images to their registry's digests: never, changed or always; "
+            + "services with data follow a moved tag only if always is given",
         DefaultValueFactory = _ => resolveImage,
     };
 
@@ -69,6 +70,7 @@ internal sealed class StackDeployment(GlobalOptions globals, string resolveImage
             Variables = stack.Variables,
             DryRun = result.GetValue(_dryRun),
             ResolveImage = Enum.Parse<DeployStackRequest.Types.ResolveImage>(resolve, ignoreCase: true),
+            FollowsAllTags = HasResolveFlag(result) && resolve == "always",
             StoreImages = result.GetValue(_storeImages),
         };
         if (result.GetValue(_login))

@@ -34,6 +34,11 @@ internal sealed class ProjectVolumeRemoval(CallInvoker invoker, ProjectVolumes v
     /// <summary>Whether a removed service mounts the volume. Outside the scope, it is reported as kept.</summary>
     public Predicate<string> IsMounted { get; set; } = _ => false;
 
+    /// <summary>Whether it is an anonymous volume of the service, now or before a renewal.</summary>
+    public static bool IsAnonymousOf(Service service, string volume) =>
+        volume.StartsWith($"{service.Spec.Annotations.Name}.", StringComparison.Ordinal)
+        && volume.EndsWith($".{service.Id}", StringComparison.Ordinal);
+
     /// <summary>Reads the stack, so it has to precede its removal.</summary>
     public static async Task<ProjectVolumeRemoval> PrepareAsync(
         CallInvoker invoker, string name, Project? files, bool isNamedOnly, CancellationToken cancellationToken)

@@ -25,7 +25,7 @@ internal static class ReplacedDirectories
                 var request = new LiveTaskRequest { TaskId = task.Id };
                 var live = await client.GetLiveTaskAsync(request, cancellationToken: cancellationToken);
                 var sources = live.Inspection?.ReplacedSources ?? [];
-                return sources.Select(source => new Replaced(service, source, IsWritable(task, source)));
+                return sources.Select(source => new Replaced(service, source));
             }
             catch (RpcException) when (!cancellationToken.IsCancellationRequested)
             {
@@ -34,20 +34,15 @@ internal static class ReplacedDirectories
         }
     }
 
-    /// <summary>A new task is meant to get the present files, unless the old one may have written its own.</summary>
+    /// <summary>A new task gets the present files, or waits if the old one has written its own.</summary>
     public static IEnumerable<string> WarningsOf(IEnumerable<Replaced> found, Predicate<ServiceState> keepsTasks)
     {
-        foreach (var (service, source, isWritable) in found)
+        foreach (var (service, source) in found)
         {
             if (keepsTasks(service))
             {
                 yield return $"{source} was deleted, moved or replaced, and {service.Name} still has the former one; "
                     + $"once its data is at that path, run \"swarmctl service restart {service.Name}\"";
-            }
-            else if (isWritable)
-            {
-                yield return $"{source} was deleted, moved or replaced while {service.Name} was running, "
-                    + "so its new task may lack what the old one wrote there";
             }
         }
     }
@@ -56,8 +51,5 @@ internal static class ReplacedDirectories
         task is { DesiredState: TaskState.Running, Spec.Container: { } container }
         && container.Mounts.Any(mount => mount.Type == Mount.Types.Type.Bind);
 
-    private static bool IsWritable(SwarmTask task, string source) =>
-        task.Spec.Container.Mounts.Any(mount => mount.Source == source && !mount.Readonly);
-
-    internal sealed record Replaced(ServiceState Service, string Source, bool IsWritable);
+    internal sealed record Replaced(ServiceState Service, string Source);
 }

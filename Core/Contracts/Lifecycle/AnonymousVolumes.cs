@@ -5,7 +5,7 @@ namespace SwarmOrleans.Contracts;
 
 /// <summary>
 /// The anonymous volumes of a Compose service are named volumes of each slot, so that they have claims (VOL-14).
-/// The service's id is part of the name: as in Compose, a service that is removed and deployed again starts empty.
+/// The service's id is part of the name, and a service that returns to its data has its id again (VOL-23).
 /// </summary>
 public static class AnonymousVolumes
 {
@@ -85,7 +85,7 @@ public static class AnonymousVolumes
     /// <summary>Gives the mount of an anonymous volume its name and labels.</summary>
     public static void Name(Mount mount, ProjectService project, string origin)
     {
-        mount.Source = SourceOf(mount.Target, project.VolumeRenewals);
+        mount.Source = SourceOf(mount.Target, project);
         mount.VolumeOptions ??= new Mount.Types.VolumeOptions();
         mount.VolumeOptions.Labels[Label] = origin;
         mount.VolumeOptions.Labels[StackLabel] = project.Project;
@@ -101,6 +101,10 @@ public static class AnonymousVolumes
         var label = $"{words[Math.Max(0, words.Length - MaxPathLength)..]}-{hash}";
         return "{{.Service.Name}}.{{.Task.Slot}}." + label + ".{{.Service.ID}}";
     }
+
+    /// <summary>The same for a service as it is now. Its scratch paths start empty each time that it returns.</summary>
+    internal static string SourceOf(string target, ProjectService project) =>
+        SourceOf(target, project.VolumeRenewals + (DataMounts.IsScratch(target) ? project.Returns : 0));
 
     private static string Normalize(string path) => LocalMounts.Normalize($"/{path}");
 }

@@ -50,7 +50,7 @@ public static class RpcOperations
         (Operation.Write, Ours + "NodeMaintenance", "PlanReboot BeginReboot EndReboot PlanReplacement ReplaceNode"),
         (Operation.Write, Ours + "NodeMaintenance", "PlanRetirement RetireNode CancelRetirement ForecastFailures"),
         (Operation.Write, Ours + "Locking", "Unlock"),
-        (Operation.Write, Ours + "Stacks", "BeginDeployment DeployStack RemoveStack"),
+        (Operation.Write, Ours + "Stacks", "BeginDeployment RecordPull DeployStack RemoveStack ForgetData"),
         (Operation.Write, Ours + "ReleaseControl", "RollBackStack"),
         (Operation.Write, Ours + "RestoreControl", "StartRestore UndoRestore DiscardSetAside UpgradeDatabase"),
         (Operation.Write, Ours + "RestoreControl", "ProbeMachine"),

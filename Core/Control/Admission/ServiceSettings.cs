@@ -9,6 +9,7 @@ using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Routes;
 using SwarmOrleans.Control.Specs;
+using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
 
@@ -21,7 +22,8 @@ internal static class ServiceSettings
     [
         .. SettingTable.All.SelectMany(s => s.Labels).Select(l => l.Key),
         DockerSocketMount.Label,
-        ManualSteps.Label,
+        AttachmentRules.Label, ManualSteps.Label,
+
         RequestVerdicts.Label,
         RequestVerdicts.PageLabel,
         RequestVerdicts.StandbyLabel,

@@ -123,6 +123,7 @@ public sealed class Clusters(ISwarmStore store, TimeProvider time, IExternalSign
         shown.Logins = null;
         shown.StackGrants.Clear();
         shown.LogDeletions.Clear();
+        shown.TagCheck = null;
         shown.FormerNodes.Clear();
         shown.UnlockKeys.Clear();
         shown.NetworkBootstrapKeys.Clear();

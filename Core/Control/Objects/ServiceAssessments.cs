@@ -33,6 +33,7 @@ public static class ServiceAssessments
         VolumeRows = volume => [.. view.LocalVolumes.ClaimsOf(volume), .. view.LocalVolumes.CopiesOf(volume)],
         AllVolumes = view.All<Volume>,
         UsesLockedVolume = VolumeLocks.LockTest(view),
+        IsBeingBackedUp = task => VolumeLocks.IsBeingBackedUp(view, task),
         Now = now,
         Ids = RandomIdSource.Secure,
     };

@@ -12,6 +12,16 @@ public static class VolumeLocks
             && !view.LocalVolumes.ActiveOperations.All(o => Spares(o, task) || !view.Mounts(task, o))
         : null;
 
+    /// <summary>Whether backups, and no other operation, have locked a task's local volumes.</summary>
+    public static bool IsBeingBackedUp(StoreView view, SwarmTask task)
+    {
+        var locks = view.LocalVolumes.ActiveOperations
+            .Where(operation => operation.IsLocking && operation.NodeIds.Contains(task.NodeId))
+            .Where(operation => view.Mounts(task, operation))
+            .ToList();
+        return locks.Count > 0 && locks.TrueForAll(operation => operation.Type == VolumeOperation.Types.Type.Backup);
+    }
+
     /// <summary>A backup leaves a stopped container as it is. The agent fails it if the container is started.</summary>
     internal static bool Spares(VolumeOperation operation, SwarmTask task) =>
         operation.Type == VolumeOperation.Types.Type.Backup

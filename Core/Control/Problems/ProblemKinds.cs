@@ -69,6 +69,7 @@ internal static class ProblemKinds
     public const string AnonymousVolume = "anonymous-volume";
     public const string ClusterVolume = "cluster-volume";
     public const string ImageQuota = "image-quota";
+    public const string ImageOutdated = "image-outdated";
     public const string ImageLost = "image-lost";
     public const string ImageCopies = "image-copies";
     public const string NotificationFailing = "notification-failing";

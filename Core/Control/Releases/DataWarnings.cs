@@ -1,5 +1,4 @@
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Contracts.Databases;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Orchestration.Assessing;
 using SwarmOrleans.Orchestration.Objects;
@@ -35,8 +34,6 @@ public static class DataWarnings
                 continue;
             }
 
-            warnings.AddRange(OfMounts(view, service, change.NewSpec, isRollback: rollbackTo is not null));
-            warnings.AddRange(OfDataDirectory(service.ActiveSpec(), change.NewSpec));
             var replaced =
                 view.Tasks.OfService(service.Id).Where(task => SpecFacts.IsReplaced(task, change.NewSpec)).ToList();
             if (replaced.Count > 0)
@@ -133,101 +130,4 @@ public static class DataWarnings
             }
         }
     }
-
-    private static IEnumerable<string> OfMounts(StoreView view, Service service, ServiceSpec? next, bool isRollback)
-    {
-        var old = service.ActiveSpec();
-        if (next?.Task.Container is not { } container)
-        {
-            yield break;
-        }
-
-        var shipped = container.Secrets.Select(ShippedArchive.Of).Where(archive => archive is { IsSeed: false });
-        var delivered = shipped.Select(archive => LocalMounts.Normalize(archive!.Destination)).ToList();
-        var volumes = (old.Task.Container?.Mounts ?? [])
-            .Where(mount => mount.Type == Mount.Types.Type.Volume || UpdateOrders.IsWritableVolume(mount));
-        foreach (var mount in volumes.Where(mount => mount.Source.Length > 0))
-        {
-            var successor = container.Mounts.FirstOrDefault(other => PathOf(other) == PathOf(mount));
-            if (successor is null || !HaveSameData(view, service, mount, successor))
-            {
-                var from = AnonymousVolumes.IsAnonymous(mount) ? "its anonymous volume" : TitleOf(mount);
-                var to = delivered.Contains(PathOf(mount)) ? "the project's files" : TitleOf(successor);
-                var remedy = isRollback ? "" : HowToKeep(view, service, mount, successor);
-                yield return $"{mount.Target} in {old.Annotations.Name} changes from {from} to {to}; "
-                    + $"the data is not copied{remedy}";
-            }
-        }
-    }
-
-    // A server that finds no data in its directory creates an empty database there.
-    private static IEnumerable<string> OfDataDirectory(ServiceSpec old, ServiceSpec? next)
-    {
-        if (old.Task.Container is not { } before || next?.Task.Container is not { } after)
-        {
-            yield break;
-        }
-
-        // With other mounts, the same files can be at another path.
-        if (DatabaseSpecs.KindOf(before) is not { } kind || !before.Mounts.Equals(after.Mounts))
-        {
-            yield break;
-        }
-
-        var from = DatabaseSpecs.DataOf(before, kind);
-        var to = DatabaseSpecs.DataOf(after, kind);
-        string?[] defaults = [null, kind.Home, $"{kind.Home}/data"];
-        var keepsDefault = (from is null || to is null) && defaults.Contains(from ?? to);
-        if (from != to && !keepsDefault && before.Mounts.Any(UpdateOrders.IsWritableVolume))
-        {
-            const string Default = "its image's default";
-            yield return $"the data directory of {old.Annotations.Name} changes from {from ?? Default} to "
-                + $"{to ?? Default}; the data is not moved, so it may start with an empty database";
-        }
-    }
-
-    // Empty unless the data is in one volume, whose name the file can give to the new one.
-    private static string HowToKeep(StoreView view, Service service, Mount mount, Mount? successor)
-    {
-        var isRenamed = mount.Type == Mount.Types.Type.Volume
-            && successor is { Type: Mount.Types.Type.Volume, Source.Length: > 0 }
-            && !AnonymousVolumes.IsAnonymous(successor)
-            && DataOf(mount).Subpath == DataOf(successor).Subpath;
-        var names = view.Tasks.OfService(service.Id)
-            .Where(task => task.IsWanted())
-            .Select(task => LocalMounts.SourceOf(mount, task, null))
-            .Distinct()
-            .ToList();
-        return isRenamed && names is [var name]
-            ? $"; to go on with the present data, declare the new volume with \"name: {name}\""
-            : "";
-    }
-
-    // A file can give the anonymous volume of a single replica its present name.
-    private static bool HaveSameData(StoreView view, Service service, Mount first, Mount second)
-    {
-        if (DataOf(first) == DataOf(second))
-        {
-            return true;
-        }
-
-        var tasks = view.Tasks.OfService(service.Id).Where(task => task.IsWanted()).ToList();
-        return tasks.Count > 0
-            && DataOf(first).Subpath == DataOf(second).Subpath
-            && tasks.TrueForAll(t => LocalMounts.SourceOf(first, t, null) == second.Source);
-    }
-
-    private static string PathOf(Mount mount) => LocalMounts.Normalize(mount.Target);
-
-    private static (string Source, string Subpath) DataOf(Mount mount) =>
-        (LocalMounts.Normalize(mount.Source), mount.VolumeOptions?.Subpath ?? "");
-
-    private static string TitleOf(Mount? mount) => mount switch
-    {
-        null => "no volume, unless its image declares one",
-        { Type: Mount.Types.Type.Tmpfs } => "no volume",
-        _ when mount.Source.Length == 0 || AnonymousVolumes.IsAnonymous(mount) => "an anonymous volume",
-        { VolumeOptions.Subpath: { Length: > 0 } subpath } => $"{subpath} in {VolumeNames.TitleOf(mount.Source)}",
-        _ => VolumeNames.TitleOf(mount.Source),
-    };
 }

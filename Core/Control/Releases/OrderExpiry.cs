@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Releases;
@@ -23,7 +24,8 @@ public static class OrderExpiry
             .OrderByDescending(row => row.Meta.Version.Index)
             .Skip(MaxUnused);
         var transaction = new StoreTransaction();
-        var expired = idle.UnionBy(excess, row => row.Id).Where(row => StackEnvironments.Of(view, row).Length == 0);
+        var expired = idle.UnionBy(excess, row => row.Id)
+            .Where(row => StackEnvironments.Of(view, row).Length == 0 && !RemovedServices.RemembersData(view, row));
         foreach (var row in expired.Take(MaxRemovals))
         {
             transaction.Remove(row);

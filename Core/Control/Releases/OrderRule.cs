@@ -1,6 +1,8 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
+using SwarmOrleans.Control.Images;
 using SwarmOrleans.Control.Proposals;
+using SwarmOrleans.Control.Volumes;
 using Mark = SwarmOrleans.Contracts.StackOrder.Types.Mark;
 
 namespace SwarmOrleans.Control.Releases;
@@ -22,12 +24,20 @@ internal static class OrderRule
         // Without a row, no deployment is under way.
         if (stored is null)
         {
+            var first = new StackOrder { Id = proposal.Stack, FirstBeginning = proposal.View.Version + 1 };
+            if (first.Id.Length > 0 && RemovedServices.Record(proposal, first) is { RemovedServices.Count: > 0 } row)
+            {
+                admitted.Transaction.Create(row);
+            }
+
             return;
         }
 
         // Every later beginning is higher, because it has to write the row after this transaction.
         var next = Marked(proposal, stored, beginning > 0 ? beginning : proposal.View.Version + 1);
         next = StackEnvironments.Record(proposal, next);
+        next = RemovedServices.Record(proposal, next);
+        next = PulledTags.After(proposal.Deployment, next);
         if (!next.Equals(stored))
         {
             admitted.Transaction.Update(next);

@@ -12,20 +12,10 @@ public static class ReleaseDecisions
     /// <summary>A running release as it is to be stored; null if it stays as it is.</summary>
     public static Release? Next(StoreView view, Release release, IIdSource ids, DateTimeOffset now)
     {
-        if (AmendedSpecs(view, release) is not null)
-        {
-            return null;
-        }
-
         var specs = view.Find<ReleaseSpecs>(release.Id)!;
-        var decided = ReleaseJudge.Decide(release, specs, id => InputOf(view, id, ids, now), now);
-        var next = AnonymousFailovers.WithImageVolumes(view, decided ?? release);
-        return next.Equals(release) ? null : next;
+        var next = ReleaseJudge.Decide(release, specs, id => InputOf(view, id, ids, now), now);
+        return release.Equals(next) ? null : next;
     }
-
-    /// <summary>The specs that a running release needs before its next decision; null if they stay.</summary>
-    public static ReleaseSpecs? AmendedSpecs(StoreView view, Release release) =>
-        KeptImages.Amend(view.Find<ReleaseSpecs>(release.Id)!, view.Find<Service>);
 
     /// <summary>A release that has just succeeded, as it is to be stored; null if it stays as it is.</summary>
     public static Release? AfterSuccess(StoreView view, Release release, IIdSource ids, DateTimeOffset now)

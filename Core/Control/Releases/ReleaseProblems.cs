@@ -42,6 +42,7 @@ public static class ReleaseProblems
             Remedy.Manual("deploy again, since the new task is ready now").If(isLate),
             GoBack(view, stack, release.Outcome != Outcome.RolledBack || exception.Length > 0, now),
             Remedy.Manual("deploy a fix"),
+            .. RestoresOf(view, release),
         ];
         if (release.Outcome == Outcome.RolledBack)
         {
@@ -103,6 +104,25 @@ public static class ReleaseProblems
         var number = target?.Number ?? 0;
         return Remedy.Do($"go back to release {number}", RemedyActions.RollBackStack(stack, number))
             .RollingBackTo(view, target, now);
+    }
+
+    // For the services whose new image has changed their data.
+    private static IEnumerable<Remedy> RestoresOf(StoreView view, Release release)
+    {
+        var paused = release.Services.Select(entry => view.Find<Service>(entry.ServiceId))
+            .OfType<Service>()
+            .Where(service => service.UpdateStatus?.State == UpdateStatus.Types.UpdateState.Paused);
+        foreach (var service in paused)
+        {
+            var image = service.PreviousSpec?.Task?.Container?.Image;
+            if (ChangedData.ChangedSince(view.Find<ServiceProgress>(service.Id), image) is { } since)
+            {
+                var commands = ChangedData.RestoreOf(service, since);
+                yield return Remedy.Run("return to the earlier image and a backup", commands)
+                    .Losing("what was written since that backup")
+                    .If(view.Count<BackupTarget>() > 0);
+            }
+        }
     }
 
     private static Remedy UndoRunning(StoreView view, Service service, DateTimeOffset now)

@@ -6,9 +6,11 @@ using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Proposals;
 using SwarmOrleans.Control.Secrets;
 using SwarmOrleans.Control.Specs;
+using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Orchestration.Assessing;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Releases;
+using SwarmOrleans.Orchestration.Volumes;
 using SwarmOrleans.Store;
 using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
 using Kind = SwarmOrleans.Contracts.Hold.Types.Kind;
@@ -223,6 +225,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
 
         KeyDirectories.Keep(stored.Spec, spec);
         ProjectSpecs.Restore(view, spec, stored);
+        KeptMounts.Apply(spec, stored.Spec, RemovedServices.DataOf(view, stored).Mounts);
         UpdateOrders.Choose(spec);
         return spec;
     }

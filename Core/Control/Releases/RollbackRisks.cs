@@ -42,7 +42,7 @@ internal static class RollbackRisks
 
         var sources = container.Mounts
             .Where(mount => UpdateOrders.IsWritableVolume(mount) && mount.Source.Length > 0)
-            .Where(mount => !AnonymousFailovers.IsScratch(mount.Target))
+            .Where(mount => !DataMounts.IsScratch(mount.Target))
             .Select(mount => mount.Source);
         if (!sources.Intersect(former.Mounts.Select(mount => mount.Source)).Any())
         {

@@ -31,10 +31,10 @@ internal static class ChangeProblems
             });
         }
 
-        if (service.DroppedLabels.Count > 0)
+        if (DroppedLabelRule.LeftStackOf(service) is { } stack)
         {
-            var cause = $"it {DroppedLabelRule.Describe(service.DroppedLabels)}";
-            var remedy = Remedy.Run("undo that", DroppedLabelRule.WayBack(service, service.DroppedLabels));
+            var cause = $"it no longer belongs to stack {stack}";
+            var remedy = Remedy.Run("undo that", DroppedLabelRule.WayBack(service, stack));
             assessment.Add(new Symptom(ProblemKinds.LabelDropped, Severity.Advice, subject, cause, remedy));
         }
 

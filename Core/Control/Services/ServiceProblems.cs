@@ -78,7 +78,7 @@ public static class ServiceProblems
         ChangeProblems.Add(assessment, view, assessed, now);
         MinReadyProblems.Add(assessment, view, assessed, now);
         SpreadProblems.Add(assessment, view, assessed, now);
-        AnonymousFailovers.Add(assessment, view, service);
+        UnkeptData.Add(assessment, service);
         RouteProblems.AddClosedPorts(assessment, view, service);
         return assessment;
     }

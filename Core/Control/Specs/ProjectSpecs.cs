@@ -12,7 +12,9 @@ internal static class ProjectSpecs
     /// <param name="spec">The resolved spec, which is modified.</param>
     /// <param name="stored">The deployed service; null for a new one.</param>
     /// <param name="renewsVolumes">It gets new anonymous volumes.</param>
-    public static void Complete(StoreView view, ServiceSpec spec, Service? stored, bool renewsVolumes)
+    /// <param name="removed">The removed service whose ID and anonymous volumes a new one gets; null for none.</param>
+    public static void Complete(
+        StoreView view, ServiceSpec spec, Service? stored, bool renewsVolumes, Service? removed = null)
     {
         if (spec.Task is not { Project: { } project, Container: { } container })
         {
@@ -26,16 +28,18 @@ internal static class ProjectSpecs
             return;
         }
 
-        project.VolumeRenewals = (stored?.Spec.Task.Project?.VolumeRenewals ?? 0) + (renewsVolumes ? 1u : 0);
+        var former = (stored ?? removed)?.Spec.Task;
+        project.VolumeRenewals = (former?.Project?.VolumeRenewals ?? 0) + (renewsVolumes ? 1u : 0);
+        project.Returns = (former?.Project?.Returns ?? 0) + (removed is null ? 0 : 1u);
         foreach (var mount in container.Mounts.Where(m => m is { Type: Mount.Types.Type.Volume, Source.Length: 0 }))
         {
             AnonymousVolumes.Name(mount, project, AnonymousVolumes.FromFile);
         }
 
         // Agents correct these if the new image declares others.
-        if (stored?.Spec.Task.Container is { } former)
+        if (former?.Container is not null)
         {
-            AnonymousVolumes.SetImageTargets(spec.Task, AnonymousVolumes.ImageTargetsOf(former));
+            AnonymousVolumes.SetImageTargets(spec.Task, AnonymousVolumes.ImageTargetsOf(former.Container));
         }
 
         DefaultHostnames.Apply(view, spec, stored);
@@ -78,8 +82,8 @@ internal static class ProjectSpecs
             return;
         }
 
-        var isScaled = spec.Replicated?.Replicas > 1 || spec.Autoscale is not null;
-        project.PrefersAnonymousVolumes = isScaled || spec.IsRouted();
+        // An upgrade alone changes no spec.
+        project.PrefersAnonymousVolumes = stored?.Task?.Project?.PrefersAnonymousVolumes == true;
         if (isDeployer)
         {
             project.ContainerName = stored?.Task?.Project?.ContainerName ?? "";

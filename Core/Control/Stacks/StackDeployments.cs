@@ -73,6 +73,12 @@ public sealed class StackDeployments(
     public Task<ulong> BeginAsync(string stack, CancellationToken cancellationToken) =>
         DeploymentBeginnings.BeginAsync(store, stack, cancellationToken);
 
+    /// <summary>Lets the stack's next deployment follow some tags.</summary>
+    /// <exception cref="UseCaseException">The request is invalid.</exception>
+    public async Task RecordPullAsync(RecordPullRequest request, CancellationToken cancellationToken) =>
+        await store.DecideAsync(
+            await store.ViewAsync(cancellationToken), view => PulledTags.Add(view, request), cancellationToken);
+
     /// <summary>Waits until nothing that the request needs is being removed.</summary>
     /// <returns>The state then.</returns>
     /// <exception cref="UseCaseException">It takes too long.</exception>

@@ -170,10 +170,12 @@ internal sealed class StackPlanner(StackIds ids, DeployStackRequest request)
         {
             StackObjects.Check("service", spec.Annotations, () => spec = ServiceSettings.Resolve(view, spec, stored: null, keepSettings: true));
             ExplicitStartRules.Complete(view, spec, stored: null, Now);
-            ProjectSpecs.Complete(view, spec, stored: null, renewsVolumes: false);
+            var isRenewed = request.RenewedServices.Contains(name);
+            var removed = isRenewed ? null : RemovedServices.ReturningAs(view, request.Name, spec);
+            ProjectSpecs.Complete(view, spec, stored: null, renewsVolumes: false, removed);
             MigrationMarks.Apply(view, spec, stored: null, request);
             var firstOrder = SafeDefaults.Apply(spec, stored: null, request.UpdateDefaults.GetValueOrDefault(name));
-            var created = new PlannedService(null, spec, ids.Of(ObjectKind.Service, name));
+            var created = new PlannedService(null, spec, removed?.Id ?? ids.Of(ObjectKind.Service, name));
             RecordChange(StackChange.Types.Action.Create, "service", name, created.Id, next: spec);
             _changes[^1].Note = firstOrder;
             return created;

@@ -5,6 +5,7 @@ using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Proposals;
 using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Secrets;
+using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Stacks;
@@ -64,6 +65,17 @@ public sealed class StackRemovals(ISwarmStore store)
         }
 
         return new RemoveStackResponse { Changes = { changes }, Warnings = { warnings } };
+    }
+
+    /// <summary>Lets the stack's removed services start on other data than they had (VOL-23).</summary>
+    public async Task ForgetDataAsync(ForgetDataRequest request, CancellationToken cancellationToken)
+    {
+        var first = await store.ViewAsync(cancellationToken);
+        if (!RemovedServices.Forget(first, request.Name, request.Services).IsEmpty)
+        {
+            await store.DecideAsync(
+                first, view => RemovedServices.Forget(view, request.Name, request.Services), cancellationToken);
+        }
     }
 
     private async Task<StackChange> RemoveAsync(IStoreObject item, CancellationToken cancellationToken)

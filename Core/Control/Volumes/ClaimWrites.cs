@@ -86,6 +86,9 @@ public static class ClaimWrites
             copy.IsMissing = false;
             copy.Warning = "";
             copy.WarnedTaskId = "";
+            copy.IsUnwritten &= installed is null;
+            copy.CreatesSource |= copy.IsReplaced() && copy.Source.IsMissing;
+            copy.ExpectedSource = null;
             CopySources.Accept(copy);
         }
 

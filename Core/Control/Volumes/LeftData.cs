@@ -6,7 +6,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Volumes;
 
-/// <summary>The data that the removal of a service, a mount or a node leaves behind (ADM-4). Pure.</summary>
+/// <summary>The data that the removal of a service or a node leaves behind (ADM-4). Pure.</summary>
 public static class LeftData
 {
     private const int MaxVolumes = 50;
@@ -38,20 +38,6 @@ public static class LeftData
     internal static string WayBackFromNode(string volume) => LocalMounts.IsBind(volume)
         ? "join the machine again, and deploy its services there"
         : $"join the machine again, and run \"swarmctl volume claim {volume} --node NODE\"";
-
-    /// <summary>The volumes that the service writes, each as a claim. A global service has none stored.</summary>
-    internal static IEnumerable<VolumeClaim> VolumesOf(StoreView view, Service service)
-    {
-        var claims = view.LocalVolumes.ClaimsBy(service.Spec.Annotations.Name).ToList();
-        foreach (var task in view.Tasks.OfService(service.Id).Where(task => service.IsGlobal() && task.IsOnNode()))
-        {
-            var demand = VolumeDemand.Of(task, view.Cluster);
-            claims.AddRange(demand.Volumes.Select(volume => demand.ClaimOn(task.NodeId, volume.Name, volume.Role)));
-        }
-
-        return claims.Where(claim => HoldsData(claim) && Mounts(service, claim))
-            .OrderBy(claim => claim.Id, StringComparer.Ordinal);
-    }
 
     internal static bool HoldsData(VolumeClaim claim) =>
         claim.Role != VolumeClaim.Types.Role.Follower && !LocalMounts.IsBind(claim.Volume);

@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Orchestration.Volumes;
 using SwarmOrleans.Store;
 using Mark = SwarmOrleans.Contracts.VolumeCopy.Types.Mark;
 
@@ -34,7 +35,8 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
         {
             var volume = Unused(view, request);
             var copy = view.LocalVolumes.Copy(volume.NodeId, volume.Name);
-            if (copy is { IsMissing: true } || copy.IsUnmounted() || LocalMounts.IsBind(volume.Name))
+            var lacksData = copy is not null && (copy.IsMissing || copy.IsUnmounted() || copy.IsReplaced());
+            if (lacksData || LocalMounts.IsBind(volume.Name))
             {
                 return copy is null ? RemoveClaims(view, volume) : RemoveClaims(view, volume).Remove(copy);
             }
@@ -90,6 +92,7 @@ public sealed class LocalVolumeCatalog(ISwarmStore store, IVolumeAgents agents)
 
         var response = new LocalVolumeResponse();
         BoundCopies.Watch(response, view, nodeId);
+        ExpectedSources.Watch(response, view, nodeId);
         if (inventory.HasIdentities)
         {
             response.Updates.AddRange(InventoryWrites.UpdatesFor(view, nodeId));

@@ -78,7 +78,7 @@ public static class LocalVolumeQueries
             .Where(t => t.IsOnNode() && !t.Status.WaitsForVolume && !TaskFacts.IsDown(node))
             .SelectMany(t => LocalMounts.SourcesOf(t, node), (task, name) => (Task: task, Name: name)).ToLookup(u => u.Name, u => u.Task);
         var names = view.LocalVolumes.CopiesOn(nodeId)
-            .Where(c => !LocalMounts.IsBind(c.Volume) || c.IsLeftBehind() || c.IsUnmounted())
+            .Where(c => !LocalMounts.IsBind(c.Volume) || c.IsLeftBehind() || c.IsUnmounted() || c.IsReplaced())
             .Select(c => c.Volume)
             .Union(claims.Select(g => g.Key))
             .Union(users.Select(g => g.Key).Where(n => !LocalMounts.IsBind(n)));

@@ -243,12 +243,14 @@ public static class OperationPlans
     public static void AddUsers(VolumeOperation operation, StoreView view)
     {
         var users = LocalVolumeQueries.UsersOf(view, operation).Where(t => t.IsWanted()).ToList();
+        var replaced = users.FindAll(
+            task => operation.Type != Type.Backup || !SuspensionStep.CanSuspend(task, view.Find<Node>(task.NodeId)));
         if (operation.Type is Type.Backup or Type.Move)
         {
-            NestedVolumes.RequireKept(view, users, $"the {operation.Type.ToString().ToLowerInvariant()}");
+            NestedVolumes.RequireKept(view, replaced, $"the {operation.Type.ToString().ToLowerInvariant()}");
         }
 
-        foreach (var task in users)
+        foreach (var task in replaced)
         {
             if (task.JobIteration is not null && !task.Status.WaitsForVolume)
             {

@@ -55,12 +55,24 @@ public static class OperationSteps
     internal static TimeSpan StopTimeOf(SwarmTask task) =>
         task.Spec.Container.StopGracePeriod.Or(TaskFacts.DefaultStopGrace) * (task.IsRouted() ? 2 : 1);
 
+    private static bool IsStarting(VolumeOperation operation, SwarmTask task) =>
+        task.Observed() is not (TaskState.Running or TaskState.Complete) && !VolumeLocks.Spares(operation, task);
+
+    // A task that a backup has suspended stays RUNNING.
+    private static bool IsResuming(VolumeOperation operation, SwarmTask task)
+    {
+        var isComingUp = task.Lifecycle() is { ConsecutiveFailures: 0 }
+            && task.LivePhase() is ContainerLifecycle.Types.Phase.Restarting or ContainerLifecycle.Types.Phase.Starting;
+        var isSuspended = task.IsSuspended || task.Lifecycle() is { IsSuspended: true };
+        return operation.Type == Type.Backup && !task.HasEnded() && (isSuspended || isComingUp);
+    }
+
     private static VolumeOperation AwaitStart(VolumeOperation operation, StoreView view, TimeSpan waited)
     {
         var home = operation.SourceNodeId.Length > 0 && (operation.Error.Length > 0 || operation.Type == Type.Backup) ? operation.SourceNodeId : operation.TargetNodeId;
         var task = operation.ServiceIds.SelectMany(view.Tasks.OfService)
-            .Where(t => t.IsWanted() && t.Observed() is not (TaskState.Running or TaskState.Complete) && (t.NodeId.Length == 0 || t.NodeId == home) && view.Mounts(t, operation))
-            .Where(t => !VolumeLocks.Spares(operation, t))
+            .Where(t => t.IsWanted() && (t.NodeId.Length == 0 || t.NodeId == home) && view.Mounts(t, operation))
+            .Where(t => IsResuming(operation, t) || IsStarting(operation, t))
             .MinBy(t => t.Slot);
         if (task is null)
         {
@@ -80,8 +92,9 @@ public static class OperationSteps
         var wouldLeave = task.NodeId.Length == 0 && VolumeDemand.PolicyOf(task.Spec, view.Cluster) == VolumeAffinity.Prefer && view.Find<Node>(home) is { } open && TaskFacts.IsOpen(open);
         var unmounted = LocalMounts.SourcesOf(task, null)
             .FirstOrDefault(source => view.LocalVolumes.Copy(home, source).IsUnmounted());
+        var hasFailed = task.FailsRollout() && !IsResuming(operation, task);
         var cause = failed is not null ? $"it has ended: {failed.Status.Err}"
-            : task.FailsRollout() ? $"it fails: {task.Lifecycle()?.LastExit?.Describe() ?? task.Status.Err}"
+            : hasFailed ? $"it fails: {task.Lifecycle()?.LastExit?.Describe() ?? task.Status.Err}"
             : unmounted is not null ? $"the disk of {VolumeNames.TitleOf(unmounted)} is not mounted"
             : isSplit ? "it has data on another node"
             : operation.Type != Type.Move && TaskFacts.IsDown(view.Find<Node>(home)) ? $"node {view.NodeName(home)} is down"

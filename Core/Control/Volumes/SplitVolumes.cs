@@ -129,8 +129,8 @@ internal static class SplitVolumes
     private static List<VolumeLocation> LocationsOf(VolumeDemand demand, ClaimTable table, INodeEligibility nodes) =>
     [
         .. demand.Volumes
-            .Where(volume => !demand.IsOptional(volume.Name))
             .SelectMany(volume => VolumeLocation.Of(demand, volume.Name, volume.Role, table, nodes).Take(1))
+            .Where(location => !demand.IsOptional(location.Volume, table.CopyAt(location)))
             .Where(location => demand.Policy == VolumeAffinity.Require || location.NodeIds.Count == 1),
     ];
 

@@ -103,9 +103,10 @@ internal sealed class VolumeRemedies(StoreView view, IVolumeBackups backups, IRe
             return [.. OtherCopies().DefaultIfEmpty(start), keep];
         }
 
+        var step = _hasBind ? $"put it back on {_node}" : $"mount its disk on {_node} and restart the engine";
         return
         [
-            Remedy.Manual($"if the data of {_volumes} still exists, mount its disk on {_node} and restart the engine"),
+            Remedy.Manual($"if the data of {_volumes} still exists, {step}"),
             .. Restore(_nodeId),
             .. OtherCopies(),
             isMissing ? Release() : Claim(_nodeId).Losing("all that this copy lacks"),

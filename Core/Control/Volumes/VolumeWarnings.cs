@@ -177,6 +177,7 @@ public static class VolumeWarnings
             else
             {
                 warnings.AddRange(decision.Locations
+                    .Where(location => !demand.HasNoData(location.Volume, table.CopyAt(location)))
                     .Select(location => VolumeMessages.LeftBehind(demand, location, nodes))
                     .Select(left => LeavingData($"{left} and starts without that data if another node can run it")));
             }

@@ -28,7 +28,7 @@ public static class NormalSpec
 
         if (normal is { Project: not null, Container: not null })
         {
-            // Managers derive these while tasks run.
+            // Neither says what a task runs.
             normal.Project.PrefersAnonymousVolumes = false;
             AnonymousVolumes.SetImageTargets(normal, []);
         }

@@ -31,6 +31,8 @@ internal static class TaskCopy
             Command = task.Command,
             StopTimeout = task.StopTimeout,
             MayStartSlowly = task.MayStartSlowly,
+            MayUpgradeData = task.MayUpgradeData,
+            IsSuspended = task.IsSuspended,
             EarlierFailures = task.EarlierFailures,
             Readiness = task.Readiness,
             IsBeingReplaced = task.IsBeingReplaced,

@@ -38,6 +38,8 @@ public static class ServiceReconciler
             SkippedRunStep.Run(work);
         }
 
+        DataWriterStep.Run(work);
+        SuspensionStep.Run(work, input.IsBeingBackedUp);
         CommandStep.Stop(work);
         if (work.Service.IsStopped() && work.Service is { Spec.Schedule: not null, ScheduleStatus: not null })
         {

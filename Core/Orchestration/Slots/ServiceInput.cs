@@ -62,6 +62,9 @@ public sealed class ServiceInput
     /// <summary>Whether an operation has locked one of a task's local volumes; null while nothing is locked.</summary>
     public Func<SwarmTask, bool>? UsesLockedVolume { get; init; }
 
+    /// <summary>Whether backups, and no other operation, have locked a task's local volumes.</summary>
+    public Func<SwarmTask, bool> IsBeingBackedUp { get; init; } = _ => false;
+
     /// <summary>
     /// Whether an operator has given a task's slot its data on another node. Called only for lost tasks.
     /// </summary>

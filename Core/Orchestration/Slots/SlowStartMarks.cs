@@ -14,6 +14,19 @@ internal static class SlowStartMarks
         && (work.Progress.Update is { Done: false } || task.IsCanary())
         && ReachesData(work, task);
 
+    /// <summary>Whether a new task's rollback could start another image on its data (REL-20).</summary>
+    public static bool MayUpgradeData(Workspace work, SwarmTask task)
+    {
+        if (work.Progress.Update is not { Done: false } || !DataMounts.Of(task.Spec).Any())
+        {
+            return false;
+        }
+
+        var previous = work.Service.PreviousSpec?.Task?.Container;
+        var followsFailure = work.Progress.Revisions is [.., { IsUnfinished: true }, _];
+        return previous is not null && (previous.Image != task.Spec.Container.Image || followsFailure);
+    }
+
     /// <summary>Whether the present failure action is the managers' choice, or yields to a readiness check.</summary>
     public static bool HasDefaultRollback(Service service)
     {

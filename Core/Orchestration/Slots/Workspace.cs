@@ -186,6 +186,7 @@ internal sealed class Workspace
         var task = TaskFactory.Create(ServiceFor(key.Slot), Cluster, key, desired, _input.Ids.NewId(), Timestamp);
         task.PreferredNodeId = VolumeInheritance.NodeFor(task, InSlot(key));
         task.MayStartSlowly = SlowStartMarks.NeedsMark(this, task);
+        task.MayUpgradeData = SlowStartMarks.MayUpgradeData(this, task);
         task.AwaitsTest = TestGate.Applies(this);
         _created.Add(task.Id, task);
         _tasks = null;

@@ -38,12 +38,11 @@ internal static class AffinityRules
         }
 
         var common = locations.Select(l => l.NodeIds.AsEnumerable()).Aggregate(Enumerable.Intersect).ToList();
-        var required = locations.FindAll(l => !demand.IsOptional(l.Volume));
+        var required = locations.FindAll(l => !demand.IsOptional(l.Volume, table.CopyAt(l)));
         if (common.Count == 0 && required.Count > 0)
         {
             common = [.. required.Select(l => l.NodeIds.AsEnumerable()).Aggregate(Enumerable.Intersect)];
         }
-
 
         // An operator who restores a task's volumes one by one must not have the first one abandoned.
         var isBeingGathered = common.Count == 0 && locations.TrueForAll(l => l.Source == LocationSource.OwnClaim)

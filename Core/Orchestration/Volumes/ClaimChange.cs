@@ -40,6 +40,11 @@ public sealed record ClaimChange(VolumeClaim? Old, VolumeClaim New, IReadOnlyLis
     private static string WarningOf(VolumeDemand demand, VolumeLocation? location, VolumeClaim claim, ClaimTable table, INodeEligibility nodes)
     {
         var (node, mark) = (nodes.NameOf(claim.NodeId), table.MarkOf(claim.NodeId, claim.Volume));
+        if (location is not null && demand.HasNoData(claim.Volume, table.CopyAt(location)))
+        {
+            return "";
+        }
+
         if (location is not null && !location.NodeIds.Contains(claim.NodeId))
         {
             var instead = mark switch { null => "without that data", Mark.Stale => "with a stale copy", _ => "with another copy" };

@@ -26,6 +26,9 @@ internal sealed class ClaimTable
 
     public IReadOnlyCollection<VolumeCopy> CopiesOf(string volume) => _copies[volume];
 
+    /// <summary>The copy on the first node of a location.</summary>
+    public VolumeCopy? CopyAt(VolumeLocation location) => _copies.Find(location.Volume, location.NodeIds[0]);
+
     public VolumeCopy.Types.Mark? MarkOf(string nodeId, string volume) => _copies.Find(volume, nodeId)?.Mark;
 
     public IReadOnlyCollection<VolumeOperation> OperationsOn(string volume) => _operations[volume];

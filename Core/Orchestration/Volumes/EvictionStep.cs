@@ -61,7 +61,7 @@ internal static class EvictionStep
     {
         // A recovery does not wait for a job, whose node may never report again.
         var mayFinish = work.Service.IsJob() && !task.Status.WaitsForVolume && hold?.Kind != Hold.Types.Kind.Recovery;
-        if (mayFinish)
+        if (mayFinish || task.IsSuspended)
         {
             return false;
         }

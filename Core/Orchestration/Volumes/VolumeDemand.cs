@@ -26,19 +26,40 @@ internal sealed record VolumeDemand(SwarmTask Task, VolumeAffinity Policy, IRead
     public static VolumeAffinity PolicyOf(TaskSpec? spec, Cluster? cluster, bool isJob = false)
     {
         var policy = ConfiguredPolicyOf(spec, cluster);
-        var hasOnlyScratch = PrefersAnonymousVolumes(spec, isJob)
-            && spec is { Container.Mounts: { Count: > 0 } mounts }
-            && mounts.Where(LocalMounts.IsLocal).All(AnonymousVolumes.IsAnonymous);
+        var local = spec?.Container?.Mounts.Where(LocalMounts.IsLocal).ToList() ?? [];
+        var hasOnlyScratch = local.Count > 0 && local.TrueForAll(mount => IsOptional(spec!, mount, isJob));
         return policy == VolumeAffinity.Require && hasOnlyScratch ? VolumeAffinity.Prefer : policy;
     }
 
     /// <summary>The task may start without this volume's data, even if it requires that of its others.</summary>
-    public bool IsOptional(string volume) => PrefersAnonymousVolumes(Task.Spec, Task.JobIteration is not null)
-        && Task.Spec.Container.Mounts.Where(AnonymousVolumes.IsAnonymous).Any(m => StableSource(m, Task) == volume);
+    /// <param name="volume">The volume or bind path.</param>
+    /// <param name="copy">The copy that the task would wait for; null if that is not known.</param>
+    public bool IsOptional(string volume, VolumeCopy? copy = null) => HasNoData(volume, copy)
+        || MountsOf(volume).All(mount => IsOptional(Task.Spec, mount, Task.JobIteration is not null));
 
-    // A nightly dump must not wait for a dead node because its image declares a volume.
-    private static bool PrefersAnonymousVolumes(TaskSpec? spec, bool isJob) =>
-        spec?.Project is { } project && (isJob || project.IsMigration || project.PrefersAnonymousVolumes);
+    /// <summary>A task that starts on another node loses nothing by leaving this copy.</summary>
+    public bool HasNoData(string volume, VolumeCopy? copy) => MountsOf(volume).All(mount => HasNoData(mount, copy));
+
+    private static bool HasOwnPolicy(TaskSpec spec) => spec.Placement is { VolumeAffinity: not VolumeAffinity.Default };
+
+    // A service that sets a policy means it for all its named volumes and bind mounts.
+    private static bool IsOptional(TaskSpec spec, Mount mount, bool isJob) =>
+        DataMounts.IsDisposable(spec, mount, isJob) && (AnonymousVolumes.IsAnonymous(mount) || !HasOwnPolicy(spec));
+
+    private bool HasNoData(Mount mount, VolumeCopy? copy)
+    {
+        if (AnonymousVolumes.IsAnonymous(mount))
+        {
+            return DataMounts.IsScratch(mount.Target) || copy is { IsUnwritten: true };
+        }
+
+        var isOnAllNodes = copy is { Source.IsShared: true };
+        return !HasOwnPolicy(Task.Spec) && (isOnAllNodes || DataMounts.IsDisposable(Task.Spec, mount, isJob: false));
+    }
+
+    // A name that depends on the node has no claim, and so is never left behind.
+    private IEnumerable<Mount> MountsOf(string volume) =>
+        Task.Spec.Container.Mounts.Where(mount => StableSource(mount, Task) == volume);
 
     private static Role RoleOf(SwarmTask task, VolumeAffinity policy, IEnumerable<Mount> mounts)
     {
@@ -54,7 +75,7 @@ internal sealed record VolumeDemand(SwarmTask Task, VolumeAffinity Policy, IRead
     public static VolumeAffinity ConfiguredPolicyOf(TaskSpec? spec, Cluster? cluster) =>
         spec?.Placement is { VolumeAffinity: not VolumeAffinity.Default and var own } ? own
         : cluster?.Spec is { VolumeAffinity: not VolumeAffinity.Default and var inherited } ? inherited
-        : VolumeAffinity.Prefer;
+        : VolumeAffinity.Require;
 
     public string ClaimId(string volume) => VolumeClaim.IdOf(Service, Task.Slot, volume);
 

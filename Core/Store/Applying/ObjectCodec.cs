@@ -94,6 +94,8 @@ internal static class ObjectCodec
         to.Command = from.Command;
         to.StopTimeout = from.StopTimeout;
         to.MayStartSlowly = from.MayStartSlowly;
+        to.MayUpgradeData = from.MayUpgradeData;
+        to.IsSuspended = from.IsSuspended;
         to.IsBeingReplaced = from.IsBeingReplaced;
         to.IsStandby = from.IsStandby;
         to.AwaitsTest = from.AwaitsTest;

@@ -4,6 +4,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Admission;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Orchestration.Objects;
+using SwarmOrleans.Orchestration.Volumes;
 using SwarmOrleans.Security;
 using static SwarmOrleans.Daemon.Migrating.MigrationReport;
 using UpdateState = SwarmOrleans.Contracts.UpdateStatus.Types.UpdateState;
@@ -93,7 +94,11 @@ internal static class ImportChecks
         report.Differences.Add("swarmd is an additional, drained node with the same hostname as its machine's engine.");
         report.Differences.Add("Tasks on engines do not support exec, stats, routes, volume moves and other swarmd-only settings until swarmctl node convert.");
         var services = state.All<Service>().ToList();
-        AddFor(report.Differences, services.Where(s => !s.IsPerNode() && LocalMounts.Any(s.Spec.Task)), names => $"New tasks prefer the node that has their local volume: {names}.");
+        if (DefaultAffinity.Describe(services, state.Cluster) is { } waits)
+        {
+            report.Differences.Add(waits);
+        }
+
         AddFor(
             report.Differences,
             services.Where(s => s.Spec.Annotations.Labels.Keys.Any(

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Silo.Streams;
 using SwarmOrleans.Store;
@@ -30,29 +31,19 @@ internal sealed class MachineProbes(INodeStreams streams, TimeProvider time)
         };
     }
 
-    /// <summary>Adds a warning for each lost machine of these restores that still answers.</summary>
-    public async Task WarnAsync(
-        StoreView view, IEnumerable<List<VolumeRestore>> restores, CancellationToken cancellationToken)
+    /// <summary>Its containers may take writes that the restored data would lack.</summary>
+    /// <exception cref="UseCaseException">A lost machine of these restores still answers.</exception>
+    public async Task RequireSilentAsync(
+        StoreView view, IEnumerable<VolumeRestore> rows, CancellationToken cancellationToken)
     {
-        var plansByNode =
-            from rows in restores
-            from row in rows
-            where row.Progress?.IsSourceLost == true && view.Find<Node>(row.SourceNodeId) is not null
-            group rows[0].Plan by row.SourceNodeId;
-        foreach (var plans in plansByNode)
+        var lost = rows.Where(row => row.Progress?.IsSourceLost == true).Select(row => row.SourceNodeId).Distinct();
+        foreach (var node in lost.Select(view.Find<Node>).OfType<Node>())
         {
-            if ((await ProbeAsync(view, plans.Key, cancellationToken)).ReachedBy is not [var witness, ..])
+            if ((await ProbeAsync(view, node.Id, cancellationToken)).ReachedBy is [var witness, ..])
             {
-                continue;
-            }
-
-            foreach (var plan in plans.Where(plan => !plan.AnsweringNodeIds.Contains(plans.Key)))
-            {
-                plan.AnsweringNodeIds.Add(plans.Key);
-                plan.Warnings.Add(
-                    $"{view.Find<Node>(plans.Key)!.DisplayName()} is DOWN, but its machine still answers {witness}, "
-                    + "and its containers may take writes that the restored data will lack: "
-                    + "power it off, or start its swarmd instead of restoring");
+                throw UseCaseException.Precondition(
+                    $"{node.DisplayName()} is DOWN, but its machine still answers {witness}, and its containers may "
+                    + "take writes that the restored data would lack; start its swarmd, or power it off");
             }
         }
     }

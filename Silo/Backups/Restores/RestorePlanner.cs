@@ -40,7 +40,7 @@ internal sealed class RestorePlanner(
         }
 
         RequireNone(accepted.Count > 0 ? unknownIds : []);
-        await machines.WarnAsync(view, accepted.Select(restore => restore.Rows), cancellationToken);
+        await machines.RequireSilentAsync(view, accepted.SelectMany(restore => restore.Rows), cancellationToken);
         foreach (var (part, rows) in accepted)
         {
             await UnlessRefusedAsync(part, () => BeginAsync(rows));
@@ -118,7 +118,7 @@ internal sealed class RestorePlanner(
         var volumes = await catalogs.ReadAsync([row], wish, cancellationToken);
         var plan = new RestorePlan { DiscardsFormer = request.DiscardsFormer };
         var rows = await CompleteAsync(SourcePlans.Of(store.Current, volumes, wish), plan, cancellationToken);
-        await machines.WarnAsync(view, [rows], cancellationToken);
+        await machines.RequireSilentAsync(view, rows, cancellationToken);
         return (await writes.BeginAsync(rows, cancellationToken))[0];
     }
 

@@ -114,6 +114,10 @@ internal sealed partial class ChannelNotifier(
         {
             await CommitAsync(resolved, cancellationToken);
         }
+        else if (Announcements.Remind(channel, list.Observe(), time.GetUtcNow()) is { } reminded)
+        {
+            await CommitAsync(reminded, cancellationToken);
+        }
     }
 
     private async Task SendUnstoredAsync(

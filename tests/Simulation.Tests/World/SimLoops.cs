@@ -4,6 +4,7 @@ using SwarmOrleans.Silo.CanaryRollouts;
 using SwarmOrleans.Silo.Certificates;
 using SwarmOrleans.Silo.Features;
 using SwarmOrleans.Silo.Hosting;
+using SwarmOrleans.Silo.Images;
 using SwarmOrleans.Silo.Ingress;
 using SwarmOrleans.Silo.Keys;
 using SwarmOrleans.Silo.Loops;
@@ -26,6 +27,7 @@ internal static class SimLoops
         [typeof(RootRotationLoop)] = "simulated nodes have no certificates to renew",
         [typeof(CertificateSigningLoop)] = "simulated nodes request no certificates, and the cluster has no root CA",
         [typeof(RouteCertificateLoop)] = "it calls an ACME server and the nodes' proxies over the network",
+        [typeof(TagCheckLoop)] = "it asks image registries over the network",
         [typeof(RoleManagerLoop)] = "it changes the members of the real Raft log; the simulated group is fixed",
     };
 

@@ -83,14 +83,12 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
         }
 
         var failures = changes.FindAll(change => change.Reason.Length > 0);
-        if (volumes is null)
-        {
-            var removed = selected.Select(state => state.Service);
-            changes.AddRange(await AnonymousLeftovers.ListAsync(globals.Connect(result), removed, cancellationToken));
-        }
-        else
+        if (volumes is not null)
         {
             await volumes.RunAsync(isStackGone: failures.Count == 0, cancellationToken);
+            var forgotten = new ForgetDataRequest { Name = project.Name };
+            forgotten.Services.AddRange(named.Select(key => ProjectNames.Service(project.Name, key)));
+            await new StackMemory(globals.Connect(result)).ForgetDataAsync(forgotten, cancellationToken);
             changes.AddRange(volumes.Changes);
             failures.AddRange(volumes.Failures);
             StackReport.Warn(globals, volumes.Warnings);
@@ -178,7 +176,7 @@ internal sealed class ComposeDownCommand(GlobalOptions globals, ProjectInput inp
         var own = MountedVolume.Of(isLeaving[true]);
         var others = MountedVolume.Of(isLeaving[false]);
         removal.IsMounted = volume => own.Exists(mount => mount.Matches(volume));
-        removal.Scope = volume => selected.Exists(state => AnonymousLeftovers.IsOf(state.Service, volume))
+        removal.Scope = volume => selected.Exists(state => ProjectVolumeRemoval.IsAnonymousOf(state.Service, volume))
             || (own.Exists(mount => mount.Matches(volume)) && !others.Exists(mount => mount.Matches(volume)));
         return removal;
     }

@@ -61,10 +61,8 @@ internal sealed class ComposePullCommand(GlobalOptions globals, ProjectInput inp
             return $"{wanted.Image} is pinned in the files, and was not checked";
         }
 
-        // The tag of a service with this policy is resolved once, and a pushed local image comes first.
-        var isKept = (wanted.PullPolicy == PullPolicy.Missing && deployed?.Split('@')[0] == wanted.Image)
-            || (SwarmImage.IsNamedBy(deployed) && !SwarmImage.IsNamedBy(newest));
-        var command = isKept ? "up --pull always" : "up";
+        // A pushed local image comes first.
+        var command = SwarmImage.IsNamedBy(deployed) && !SwarmImage.IsNamedBy(newest) ? "up --pull always" : "up";
         return $"{wanted.Image} is {ImageManifest.Abbreviate(digest)} now; nodes pull it at the next \"{command}\"";
     }
 
@@ -118,6 +116,7 @@ internal sealed class ComposePullCommand(GlobalOptions globals, ProjectInput inp
         var client = globals.Client(result);
         var deployed = await StackServices.ListAsync(client, project.Name, leaving: false, cancellationToken);
         var errors = new List<string>();
+        var moved = new RecordPullRequest { Name = project.Name };
         foreach (var spec in specs)
         {
             var name = spec.Annotations.Name;
@@ -130,6 +129,15 @@ internal sealed class ComposePullCommand(GlobalOptions globals, ProjectInput inp
 
             var former = deployed.FirstOrDefault(service => service.Spec.Annotations.Name == name)?.Spec.Task.Container;
             await output.WriteLineAsync($"{name}: {Describe(container, newest, former?.Image)}");
+            if (former?.Image != newest && container.Image != newest && !SwarmImage.IsNamedBy(newest))
+            {
+                moved.Tags.Add(container.Image);
+            }
+        }
+
+        if (moved.Tags.Count > 0)
+        {
+            await new StackMemory(globals.Connect(result)).RecordPullAsync(moved, cancellationToken);
         }
 
         return errors;

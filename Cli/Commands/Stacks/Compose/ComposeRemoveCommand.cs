@@ -86,14 +86,10 @@ internal sealed class ComposeRemoveCommand(GlobalOptions globals, ProjectInput i
             : null;
         var removal = new OrderedRemoval(globals, result, project) { DeletesVolumes = result.GetValue(_volumes) };
         var changes = await removal.RemoveServicesAsync(stopped, cancellationToken);
-        if (volumes is null)
+        if (volumes is not null)
         {
-            var removed = stopped.Select(state => state.Service);
-            changes.AddRange(await AnonymousLeftovers.ListAsync(invoker, removed, cancellationToken));
-        }
-        else
-        {
-            volumes.Scope = volume => stopped.Exists(state => AnonymousLeftovers.IsOf(state.Service, volume));
+            volumes.Scope =
+                volume => stopped.Exists(state => ProjectVolumeRemoval.IsAnonymousOf(state.Service, volume));
             await volumes.RunAsync(isStackGone: false, cancellationToken);
             changes.AddRange(volumes.Changes);
             StackReport.Warn(globals, volumes.Warnings);

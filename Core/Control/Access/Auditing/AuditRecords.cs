@@ -52,6 +52,8 @@ public static class AuditRecords
             CreateExtensionRequest r => $"extension {r.Annotations?.Name}",
             CreateResourceRequest r => $"resource {r.Annotations?.Name}",
             BeginDeploymentRequest r => $"stack {r.Name}",
+            RecordPullRequest r => $"stack {r.Name}",
+            ForgetDataRequest r => $"stack {r.Name}",
             DeployStackRequest r => $"stack {r.Name}",
             RemoveStackRequest r => $"stack {r.Name}",
             RollBackStackRequest r => $"stack {r.Name}",

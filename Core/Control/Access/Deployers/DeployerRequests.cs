@@ -81,6 +81,8 @@ public static class DeployerRequests
         ListSeededFilesRequest r => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
         ReseedVolumeRequest r => scope.OwnsVolume(r.Volume) ? null : scope.NotOwned($"volume {r.Volume}"),
         BeginDeploymentRequest r => scope.WriteStack(r.Name, _ => false),
+        RecordPullRequest r => scope.WriteStack(r.Name, _ => false),
+        ForgetDataRequest r => scope.WriteStack(r.Name, _ => false),
         DeployStackRequest r => scope.WriteStack(r.Name, item => IsAffected(scope, r, item)),
         SetMaintenanceRequest r => scope.WriteStack(r.Stack, item => item is Service),
         RemoveStackRequest r => scope.WriteStack(r.Name, _ => true),

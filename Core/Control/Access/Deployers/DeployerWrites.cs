@@ -18,7 +18,7 @@ internal static class DeployerWrites
         foreach (var (kind, id, item) in transaction.Objects)
         {
             var stored = scope.View.Find(kind, id);
-            if ((stored ?? item) is null || OnlyResetsWait(stored, item))
+            if ((stored ?? item) is null || OnlyResetsWait(stored, item) || OnlyForgetsSource(stored, item))
             {
                 continue;
             }
@@ -119,6 +119,10 @@ internal static class DeployerWrites
             specs.Check(new SwarmTask { Spec = active.Task });
         }
     }
+
+    // "down --volumes" does that for the directories that only the stack's services have used.
+    private static bool OnlyForgetsSource(IStoreObject? stored, IStoreObject? item) =>
+        stored is VolumeCopy before && new VolumeCopy(before) { ExpectedSource = null }.Equals(item);
 
     // Updating a service also resets the services that wait for it, whoever owns them.
     private static bool OnlyResetsWait(IStoreObject? stored, IStoreObject? item)

@@ -41,7 +41,7 @@ internal static class VolumeOwnership
 
     // Its name has the id of the service that mounts it.
     private static bool IsOwnAnonymous(Mount mount, TaskSpec task) =>
-        task.Project is { } project && mount.Source == AnonymousVolumes.SourceOf(mount.Target, project.VolumeRenewals);
+        task.Project is { } project && mount.Source == AnonymousVolumes.SourceOf(mount.Target, project);
 
     private static bool IsKnown(StoreView view, string name) =>
         OwnerOf(view, name) is not null || view.LocalVolumes.CopiesOf(name).Count > 0 || view.LocalVolumes.ClaimsOf(name).Count > 0

@@ -75,7 +75,7 @@ public static partial class EarlierVolumes
         }
 
         var usable = earlier.FindAll(other => LatestOf(other) is not null);
-        if (usable.Count == 0 || UsersOf(view, row).All(user => AnonymousFailovers.IsScratch(user.Mount!.Target)))
+        if (usable.Count == 0 || UsersOf(view, row).All(user => DataMounts.IsScratch(user.Mount!.Target)))
         {
             return own;
         }

@@ -2,6 +2,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Databases;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
+using SwarmOrleans.Orchestration.Volumes;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Backups;
@@ -30,7 +31,7 @@ internal static class VolumeKinds
         var copy = view.LocalVolumes.Copy(row.HomeNodeId(), row.Volume);
         return row.Bind is null
             ? copy is not null && !CopyIdentities.Continues(copy.Expected, copy.Identity)
-            : copy is { Source.IsMissing: true };
+            : copy is not null && (copy.Source is { IsMissing: true } || copy.IsReplaced());
     }
 
     /// <summary>The last scheduled backup's lineage; null unless the volume has since started again empty.</summary>

@@ -11,7 +11,11 @@ namespace SwarmOrleans.Control.Images;
 /// <summary>What the registries have said about a deployment's tags.</summary>
 /// <param name="Warnings">Why images were not pinned.</param>
 /// <param name="Lookups">For the request's local images.</param>
-public sealed record PinnedImages(IReadOnlyList<string> Warnings, IReadOnlyList<ImageLookup> Lookups);
+public sealed record PinnedImages(IReadOnlyList<string> Warnings, IReadOnlyList<ImageLookup> Lookups)
+{
+    /// <summary>For each service that keeps its image although its tag has moved, by name.</summary>
+    public IReadOnlyDictionary<string, string> Notes { get; init; } = new Dictionary<string, string>();
+}
 
 /// <summary>Pins the images of a stack to what their registries have, so that all nodes run the same one.</summary>
 internal static class StackImages
@@ -27,12 +31,16 @@ internal static class StackImages
         TimeProvider time,
         CancellationToken cancellationToken)
     {
+        var held = HeldTags.Hold(view, request);
         var specs = request.Services.Append(request.OneOffService).OfType<ServiceSpec>();
         var images = specs.Where(s => s.Task?.Container is not null)
-            .Where(s => MustAsk(request.ResolveImage, view, s) || IsResolved(request, s.Task.Container.Image))
+            .Where(s => MustAsk(request, view, s) || IsResolved(request, s.Task.Container.Image))
             .ToLookup(s => s.Task.Container.Image);
         var indexes = new ConcurrentDictionary<string, RegistryIndex>(StringComparer.Ordinal);
         var timeout = request.ResolveTimeout is { Seconds: > 0 and < 3600 } given ? TimeSpan.FromSeconds(given.Seconds) : Timeout.InfiniteTimeSpan;
+        var checks = request.ResolveImage == When.Always && connect is not null
+            ? MovedTags.CompareAsync(view, held.SelectMany(users => users), connect, timeout, time, cancellationToken)
+            : null;
         var warnings = new ConcurrentBag<List<string>>();
         var lookups = new ConcurrentBag<ImageLookup>();
         await Parallel.ForEachAsync(images, new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = cancellationToken }, async (services, stop) =>
@@ -78,7 +86,15 @@ internal static class StackImages
         request.Note ??= new ReleaseNote();
         request.Note.ImageIndexes.Clear();
         request.Note.ImageIndexes.Add(indexes);
-        return new PinnedImages([.. warnings.SelectMany(texts => texts).Order(StringComparer.Ordinal)], [.. lookups]);
+        var moved = checks is null ? null : await checks;
+        var notes = held.SelectMany(users => users, (users, spec) => (Tag: users.Key, Spec: spec))
+            .Where(entry => moved?.GetValueOrDefault(entry.Spec.Task.Container.Image) == true)
+            .DistinctBy(entry => entry.Spec.Annotations.Name)
+            .ToDictionary(entry => entry.Spec.Annotations.Name, entry => HeldTags.NoteOf(entry.Spec, entry.Tag));
+        return new PinnedImages([.. warnings.SelectMany(texts => texts).Order(StringComparer.Ordinal)], [.. lookups])
+        {
+            Notes = notes,
+        };
     }
 
     /// <summary>Leaves a service the image that it has when that is the wanted one, pinned by an earlier deployment or by another client.</summary>
@@ -127,9 +143,11 @@ internal static class StackImages
 
     private static bool IsPinned(ContainerSpec? container, string image) => container?.Image.StartsWith($"{image}@", StringComparison.Ordinal) == true;
 
-    private static bool MustAsk(When when, StoreView view, ServiceSpec spec) => ImageReference.TryParse(spec.Task.Container.Image) is { Digest: null } && when switch
+    private static bool MustAsk(DeployStackRequest request, StoreView view, ServiceSpec spec) =>
+        ImageReference.TryParse(spec.Task.Container.Image) is { Digest: null } && request.ResolveImage switch
     {
         _ when spec.Task.Container.PullPolicy == PullPolicy.Never || ImagePins.MeantBy(view, spec.Task.Container) is not null => false,
+        _ when PulledTags.Has(view, request, spec.Task.Container.Image) => true,
         When.Always when spec.Task.Container.PullPolicy != PullPolicy.Missing => true,
         When.Always or When.Changed => ImageReference.TryParse(StoredContainer(view, spec)?.Image ?? "")?.WithoutDigest != spec.Task.Container.Image,
         _ => false,

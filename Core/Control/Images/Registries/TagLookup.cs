@@ -29,12 +29,8 @@ internal sealed class TagLookup(StoreView view, string stack, string image, IIma
 
         if ((PinOf(spec) ?? PinInStack()) is { } pin && pin != digest)
         {
-            // A registry may delete an index that has lost its tag.
-            var former = await HasAsync(pin, cancellationToken)
-                ? await repository.ListAsync(pin, cancellationToken)
-                : [];
-            var used = UsedAmong(former, spec);
-            if (used.Count > 0 && used.SetEquals(UsedAmong(images, spec)))
+            var former = await ListFormerAsync(pin, cancellationToken);
+            if (AreAlike(former, images, spec))
             {
                 digest = pin;
                 images = former;
@@ -49,6 +45,20 @@ internal sealed class TagLookup(StoreView view, string stack, string image, IIma
         }
 
         return ImageIndexes.Of(view, digest, images);
+    }
+
+    /// <summary>Whether the tag stands for other images on the nodes' platforms than a pinned spec has.</summary>
+    public async Task<bool> HasMovedAsync(ServiceSpec pinned, CancellationToken cancellationToken)
+    {
+        var pin = pinned.Task.Container.Image.Split('@')[^1];
+        var digest = await ResolveAsync(cancellationToken);
+        if (digest == pin)
+        {
+            return false;
+        }
+
+        var images = await repository.ListAsync(digest, cancellationToken);
+        return !AreAlike(await ListFormerAsync(pin, cancellationToken), images, pinned);
     }
 
     /// <summary>What a client needs to choose between the registry's image and its own.</summary>
@@ -88,6 +98,16 @@ internal sealed class TagLookup(StoreView view, string stack, string image, IIma
         {
             return false;
         }
+    }
+
+    // A registry may delete an index that has lost its tag.
+    private async Task<IReadOnlyList<PlatformImage>> ListFormerAsync(string pin, CancellationToken cancellationToken) =>
+        await HasAsync(pin, cancellationToken) ? await repository.ListAsync(pin, cancellationToken) : [];
+
+    private bool AreAlike(IReadOnlyList<PlatformImage> former, IReadOnlyList<PlatformImage> images, ServiceSpec spec)
+    {
+        var used = UsedAmong(former, spec);
+        return used.Count > 0 && used.SetEquals(UsedAmong(images, spec));
     }
 
     private HashSet<PlatformImage> UsedAmong(IReadOnlyList<PlatformImage> images, ServiceSpec spec) =>

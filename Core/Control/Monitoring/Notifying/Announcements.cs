@@ -27,6 +27,7 @@ public static class Announcements
     // The first problem of a storm waits this long for those that follow it.
     private static readonly TimeSpan Gathering = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ReminderInterval = TimeSpan.FromDays(7);
 
     /// <summary>Stands for a problem's ID in a channel.</summary>
     public static ulong KeyOf(Problem problem)
@@ -109,6 +110,29 @@ public static class Announcements
         next.ResolvedAt = now.ToTimestamp();
         var named = ProblemList.InOrder(ended.Select(entry => entry.Problem).OfType<Problem>()).ToList();
         Enqueue(next, Event.Resolved, keys, named, now);
+        return next;
+    }
+
+    /// <summary>Names the outdated images once a week, with no closing message; null if none is due.</summary>
+    public static NotificationChannel? Remind(
+        NotificationChannel channel, IEnumerable<ObservedProblem> problems, DateTimeOffset now)
+    {
+        var last = channel.RemindedAt?.ToDateTimeOffset() ?? DateTimeOffset.UnixEpoch;
+        if ((now - last).Duration() < ReminderInterval || channel.Queue.Count >= MaxQueued)
+        {
+            return null;
+        }
+
+        var outdated = problems.Select(observed => observed.Problem)
+            .Where(problem => problem.Kind == ProblemKinds.ImageOutdated)
+            .ToList();
+        if (outdated.Count == 0)
+        {
+            return null;
+        }
+
+        var next = new NotificationChannel(channel) { RemindedAt = now.ToTimestamp() };
+        Enqueue(next, Event.Opened, [.. outdated.Select(KeyOf)], [.. ProblemList.InOrder(outdated)], now);
         return next;
     }
 

@@ -58,7 +58,7 @@ internal static class ServiceFailures
             return (Outcome.Down, "stays down until the swarm has quorum", "");
         }
 
-        if (hasData || AnonymousFailovers.UnkeptDataOf(service) is not null)
+        if (hasData || UnkeptData.PathOf(service) is not null)
         {
             var prevention = "give it a named volume with the affinity require, so that it waits for a restore";
             return (Outcome.ReturnsEmpty, "returns by itself, but without its data", prevention);

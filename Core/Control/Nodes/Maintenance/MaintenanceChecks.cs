@@ -103,7 +103,7 @@ internal static class MaintenanceChecks
             }
 
             var place = task.Status.NestedVolumes.FirstOrDefault(path => NestedVolumes.NameOf(task, path).Length == 0)
-                ?? AnonymousFailovers.UnkeptDataOf(service);
+                ?? Volumes.UnkeptData.PathOf(service);
             if (place is not null)
             {
                 var name = service.Spec.Annotations.Name;

@@ -17,7 +17,8 @@ internal static class BoundCopies
     }
 
     /// <summary>Makes a node's rows match its report.</summary>
-    public static void Write(StoreTransaction transaction, StoreView view, string nodeId, VolumeInventory inventory)
+    public static void Write(
+        StoreTransaction transaction, StoreView view, string nodeId, VolumeInventory inventory, DataUsers users)
     {
         if (inventory.Sources.Count == 0)
         {
@@ -31,12 +32,14 @@ internal static class BoundCopies
             var stored = view.LocalVolumes.Copy(nodeId, path);
             var copy = stored?.Clone() ?? CopySources.Blank(nodeId, path);
             CopySources.Observe(view, copy, inventory.Sources[path]);
+            ExpectedSources.Report(view, users, copy, inventory);
             if (!used.Contains(path))
             {
                 RejoinedBinds.Recognize(transaction, view, copy);
             }
 
-            var isNeeded = used.Contains(path) || (read.Contains(path) && (stored is not null || copy.HasOwnDisk()));
+            var isNeeded = used.Contains(path) || copy.ExpectedSource is not null
+                || (read.Contains(path) && (stored is not null || copy.HasOwnDisk()));
             if (stored is null)
             {
                 if (isNeeded || copy.Mark == Mark.Stale)

@@ -125,6 +125,7 @@ public static class CopyIdentities
         if (!isClaimed || Continues(copy.Expected, copy.Identity))
         {
             copy.Expected = copy.Identity;
+            copy.IsUnwritten = observed.IsUnwritten;
         }
 
         return copy;

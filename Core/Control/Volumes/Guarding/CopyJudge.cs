@@ -76,13 +76,13 @@ public sealed class CopyJudge(StoreView view)
         }
 
         var node = view.NodeName(copy.NodeId);
-        var restore = $"restore it with \"swarmctl volume restore {copy.Volume} FILE --node {node}";
+        var restore = ExpectedSources.RestoreOf(copy.Volume, node);
         if (copy.IsMissing)
         {
             var hasOthers = view.LocalVolumes.CopiesOf(copy.Volume).Any(other => other.NodeId != copy.NodeId);
             return new CopyFault(
                 $"{TitleOf(copy)} is missing",
-                $"mount its disk and restart the engine, {restore}\", "
+                $"mount its disk and restart the engine, {restore}, "
                 + $"use another copy with \"swarmctl volume claim {copy.Volume} --node NODE\", "
                 + $"or start empty with \"swarmctl volume release {copy.Volume} --node {node}\""
                 + (hasOthers ? ", after which the task may also start on another node's copy" : ""));
@@ -98,7 +98,7 @@ public sealed class CopyJudge(StoreView view)
 
         return new CopyFault(
             problem,
-            $"{restore} --force\", or accept it as it is with \"swarmctl volume claim {copy.Volume} --node {node}\"");
+            $"{restore}, or accept it as it is with \"swarmctl volume claim {copy.Volume} --node {node}\"");
     }
 
     private bool IsRival(VolumeCopy other, VolumeClaim claim, CopyIdentity? own)

@@ -63,8 +63,11 @@ internal static class CopySources
                 .Max(StringComparer.Ordinal) ?? "";
         }
 
-        copy.CreatesSource &= source.Equals(copy.Source);
-        copy.Source = source;
+        // Each write would change the row.
+        var lasting = new ObservedSource(source) { LastChange = 0 };
+        copy.CreatesSource &= lasting.Equals(copy.Source);
+        copy.Source = lasting;
+        ExpectedSources.Observe(copy, source);
         if (!copy.IsUnmounted())
         {
             Accept(copy);
@@ -92,12 +95,12 @@ internal static class CopySources
             .Where(other => LocalMounts.Normalize(other) == LocalMounts.Normalize(path));
     }
 
-    /// <summary>Null unless its disk is not mounted.</summary>
+    /// <summary>Null unless its disk is not mounted, or its directory has been replaced.</summary>
     public static CopyFault? FaultOf(StoreView view, VolumeCopy copy)
     {
         if (!copy.IsUnmounted())
         {
-            return null;
+            return ExpectedSources.FaultOf(view, copy);
         }
 
         var node = CommandWords.OfNode(view, copy.NodeId);

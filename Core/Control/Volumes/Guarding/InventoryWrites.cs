@@ -26,7 +26,12 @@ internal static class InventoryWrites
         var transaction = new StoreTransaction();
         var remote = inventory.Remote.ToHashSet();
         var present = inventory.Local.Concat(remote).Where(LocalMounts.IsVolumeName).ToHashSet();
-        var claimed = view.LiveClaimsOn(nodeId).Select(claim => claim.Volume).ToHashSet();
+        var users = new DataUsers(view, nodeId);
+        var unwritten = inventory.Unwritten.Except(inventory.Options.Keys).ToHashSet();
+        var claimed = view.LocalVolumes.ClaimsOn(nodeId)
+            .Where(claim => view.IsLive(claim) || users.Remember(claim))
+            .Select(claim => claim.Volume)
+            .ToHashSet();
         foreach (var name in present)
         {
             var observed = new ObservedCopy
@@ -34,6 +39,7 @@ internal static class InventoryWrites
                 Volume = name,
                 Presence = inventory.HasIdentities && !remote.Contains(name) ? Presence.Present : Presence.Inaccessible,
                 Identity = inventory.Identities.GetValueOrDefault(name),
+                IsUnwritten = unwritten.Contains(name),
             };
             var stored = view.LocalVolumes.Copy(nodeId, name);
             var copy = Present(stored, nodeId, observed, remote.Contains(name), claimed.Contains(name));
@@ -44,6 +50,7 @@ internal static class InventoryWrites
             }
 
             AddSource(view, copy, inventory);
+            ExpectedSources.Report(view, users, copy, inventory);
             if (stored is null)
             {
                 transaction.Create(copy);
@@ -55,7 +62,7 @@ internal static class InventoryWrites
             }
         }
 
-        BoundCopies.Write(transaction, view, nodeId, inventory);
+        BoundCopies.Write(transaction, view, nodeId, inventory, users);
 
         // An operation marks a copy before the agent creates it.
         present.UnionWith(
@@ -74,9 +81,10 @@ internal static class InventoryWrites
 
         foreach (var claim in view.LocalVolumes.ClaimsOn(nodeId))
         {
-            // Without its service and its data, a claim protects nothing.
+            // Without its service and its data, a claim protects nothing, unless its stack remembers both.
             var isGone = !present.Contains(claim.Volume) && !LocalMounts.IsBind(claim.Volume);
-            if (remote.Contains(claim.Volume) || (isGone && view.FindByName<Service>(claim.Service) is null))
+            var isForgotten = isGone && view.FindByName<Service>(claim.Service) is null && !users.Remember(claim);
+            if (remote.Contains(claim.Volume) || isForgotten)
             {
                 transaction.Remove(claim);
             }

@@ -133,10 +133,18 @@ internal sealed class TaskAdmission
         if (CopySources.FaultOf(_view, copy) is { } fault)
         {
             Wait($"{fault.Problem}; {fault.Remedy}");
+            return;
         }
-        else if (copy.CreatesSource)
+
+        if (copy.CreatesSource)
         {
             _response.SourcesToCreate.Add(copy.Volume);
+        }
+
+        var mounts = DataMounts.Of(_task.Spec, _task.JobIteration is not null);
+        if (source is not null && mounts.Any(mount => LocalMounts.SourceOf(mount, _task, null) == copy.Volume))
+        {
+            ExpectedSources.Begin(copy, source);
         }
     }
 
@@ -162,7 +170,7 @@ internal sealed class TaskAdmission
         }
 
         CheckSource(copy, request.Sources.GetValueOrDefault(volume));
-        if (!copy.IsUnmounted())
+        if (!copy.IsUnmounted() && !copy.IsReplaced())
         {
             Judge(copy, own, claims);
         }
@@ -214,7 +222,13 @@ internal sealed class TaskAdmission
             return;
         }
 
-        var isOptional = _demand.IsOptional(copy.Volume);
+        if (!fault.IsDisputed && own is not null && _demand.HasNoData(copy.Volume, copy) && claims.Count == 1)
+        {
+            copy.Expected = copy.Identity;
+            return;
+        }
+
+        var isOptional = _demand.IsOptional(copy.Volume, copy);
         var isRequired = !isOptional && claims.Exists(IsRequired);
         var mustWait = own is null ? isRequired : _demand.Policy == VolumeAffinity.Require && !isOptional;
         if (fault.IsDisputed || mustWait)

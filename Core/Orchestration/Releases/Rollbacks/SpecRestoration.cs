@@ -3,6 +3,7 @@ using SwarmOrleans.Orchestration.Networks;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Routes;
 using SwarmOrleans.Orchestration.Slots;
+using SwarmOrleans.Orchestration.Volumes;
 
 namespace SwarmOrleans.Orchestration.Releases;
 
@@ -20,6 +21,8 @@ internal static class SpecRestoration
         }
 
         var spec = RouteProtection.KeepIn(target.Spec, work.Service.Spec).Clone();
+        var data = ServiceData.Of(work);
+        KeptMounts.Apply(spec, work.Service.Spec, Ran(work) ? data.Candidates.Where(data.HasWritten) : []);
         foreach (var route in spec.Routes.ToList())
         {
             if (work.FindRouteConflict(new ServiceSpec { Routes = { route } }) is { } conflict)
@@ -32,6 +35,11 @@ internal static class SpecRestoration
         Restore(work, target with { Spec = spec }, ports.Ports, cause);
         return null;
     }
+
+    // Until then, the data is still that of the earlier spec.
+    private static bool Ran(Workspace work) =>
+        work.Tasks.Where(task => !work.IsDirty(task))
+            .Any(task => task.Observed() is >= TaskState.Starting and not TaskState.Rejected);
 
     private static void Restore(Workspace work, RollbackTarget target, IReadOnlyList<PortConfig> ports, string cause)
     {

@@ -119,7 +119,9 @@ internal static class UpdateFailure
             return NoRollback + obstacle;
         }
 
-        return TryRollBack(work, RollbackTarget.Of(work.Service, work.Progress), cause);
+        var target = RollbackTarget.Of(work.Service, work.Progress);
+        var changes = target is null ? null : ChangedData.ObstacleOf(work, target.Spec);
+        return changes is null ? TryRollBack(work, target, cause) : NoRollback + changes;
     }
 
     private static string? TryRollBack(Workspace work, RollbackTarget? target, string cause)

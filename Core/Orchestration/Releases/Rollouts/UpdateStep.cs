@@ -124,14 +124,6 @@ internal sealed class UpdateStep
         FreeCapacity();
         while (Advance(dirty) is { } pull)
         {
-            if (_isRefused && KeptImages.TryKeep(_work, pull.Slot))
-            {
-                // The next pass sees which slots are outdated under that spec.
-                _slots.RemoveWhere(slot => KeyOf(slot) == KeyOf(pull.Slot));
-                _work.Wake(_work.Now);
-                return;
-            }
-
             if (_isRefused)
             {
                 UpdateFailure.KeepServer(_work, _slots, pull.Slot);

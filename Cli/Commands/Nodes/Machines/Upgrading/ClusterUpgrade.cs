@@ -1,6 +1,8 @@
 using Grpc.Core;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Orchestration.Volumes;
+using ControlRpc = SwarmOrleans.Contracts.Control;
 
 namespace SwarmOrleans.Cli.Commands.Nodes;
 
@@ -40,6 +42,7 @@ internal sealed class ClusterUpgrade(
 
         var plan = await PlanAsync();
         await RequireNoObsoleteRestoreAsync();
+        await NameWaitingServicesAsync();
         if (!run.IsDryRun)
         {
             await run.OnAllAsync(machines, machine => machine.ClaimAsync());
@@ -85,6 +88,21 @@ internal sealed class ClusterUpgrade(
             where restore.IsObsolete()
             select $"volume {restore.Volume} is being restored in the way of version 0.2.0, which the new version "
                 + $"cannot continue; wait for the end, or run \"swarmctl volume cancel {restore.Volume}\"");
+    }
+
+    private async Task NameWaitingServicesAsync()
+    {
+        var client = new ControlRpc.ControlClient(swarm.Manager);
+        var nodes = await swarm.NodesAsync();
+        if (nodes.Any(node => node.Role == NodeRole.Manager && node.Level() == ProtocolLevels.Oldest))
+        {
+            var services = (await client.ListServicesAsync(new(), swarm.Options)).Services;
+            var clusters = (await client.ListClustersAsync(new(), swarm.Options)).Clusters;
+            if (DefaultAffinity.Describe(services, clusters.FirstOrDefault()) is { } waits)
+            {
+                await run.Output.WriteLineAsync(waits);
+            }
+        }
     }
 
     private async Task UpgradeAsync(UpgradePlan plan, RollingRestart loop)

@@ -1,0 +1,75 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Databases;
+using SwarmOrleans.Control.Calls;
+using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Control.Proposals;
+using SwarmOrleans.Control.Volumes;
+using SwarmOrleans.Orchestration.Objects;
+using SwarmOrleans.Orchestration.Releases;
+using SwarmOrleans.Orchestration.Volumes;
+
+namespace SwarmOrleans.Control.Releases;
+
+/// <summary>Refuses an older database server on data that a newer release series has written (REL-20).</summary>
+internal static class ServerVersionRule
+{
+    public static void Apply(Proposal proposal, Admitted admitted)
+    {
+        foreach (var service in proposal.Written)
+        {
+            if (AttachmentRules.DataOf(proposal, service) is not { } data
+                || service.Next.Spec.Task.Container is not { } next)
+            {
+                continue;
+            }
+
+            // A stopped service starts only when its user says so, which is after the restore.
+            var staysStopped = proposal.Intent == ChangeIntent.Rollback && service.Next.IsStopped();
+            if (!staysStopped && next.Image != data.Service.Spec.Task.Container.Image)
+            {
+                Require(proposal, service, data, next);
+            }
+        }
+    }
+
+    private static void Require(Proposal proposal, ProposedService service, ServiceData data, ContainerSpec next)
+    {
+        var view = proposal.View;
+        var writers = view.Find<ServiceProgress>(service.Stored?.Id ?? "")?.DataWriters
+            ?? RemovedServices.Find(view, ProblemObjects.StackOf(service.Next), service.Name)?.DataWriters
+            ?? [];
+        var newer = writers.FirstOrDefault(
+            writer => writer.Since is not null && ServerVersions.IsOlder(VersionOf(writer), writer.ServerVersion));
+        var kept = data.Mounts.Where(mount => next.Mounts.Any(other => other.Source == mount.Source)).ToList();
+        var names = kept.ConvertAll(mount => AnonymousVolumes.IsAnonymous(mount) ? mount.Target : mount.Source);
+        var isNamed = proposal.Intent != ChangeIntent.Rollback
+            && names.Exists(name => AttachmentRules.Names(service.Next.Spec, name));
+        if (newer is null || kept.Count == 0 || isNamed || new DataChanges(data, next).OfDatabase().Any())
+        {
+            return;
+        }
+
+        var version = ServerVersions.SeriesOf(newer.ServerVersion);
+        var back = service.Stored is null
+            ? "mount another volume, and load a dump into it"
+            : ChangedData.DescribeRestore(service.Next, newer.Since.ToDateTimeOffset());
+        throw UseCaseException.Precondition(
+            $"service {service.Name}: version {version} has written the data in {names[0]}, which version "
+            + $"{ServerVersions.SeriesOf(VersionOf(newer))} cannot read. Stay on {version}, or {back}. If you have "
+            + $"put older data there yourself, deploy with the label \"{AttachmentRules.Label}={names[0]}\".");
+
+        // An image that has never run tells its version only by its tag.
+        string VersionOf(DataWriter other)
+        {
+            if (writers.FirstOrDefault(writer => writer.Image == next.Image) is { } known)
+            {
+                return known.ServerVersion;
+            }
+
+            var image = ImageReference.TryParse(next.Image);
+            var isOfficial = DatabaseSpecs.KindOf(new ContainerSpec { Image = next.Image }) is not null;
+            var isSameProduct = isOfficial && image?.Repository == ImageReference.TryParse(other.Image)?.Repository;
+            return isSameProduct ? ServerVersions.OfTag(image?.Tag ?? "", other.ServerVersion) : "";
+        }
+    }
+}

@@ -1,0 +1,111 @@
+using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Calls;
+using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Control.Proposals;
+using SwarmOrleans.Orchestration.Volumes;
+using SwarmOrleans.Store;
+
+namespace SwarmOrleans.Control.Volumes;
+
+/// <summary>A path that holds data keeps that data until a change names it (ADM-4).</summary>
+internal static class AttachmentRules
+{
+    /// <summary>The label that names the data which a change leaves on purpose, separated by commas.</summary>
+    public const string Label = SettingLabels.Prefix + "leave-data";
+
+    private const int MaxServices = 20;
+    private const int MaxNodes = 5;
+
+    /// <summary>Leaves the services of a rollback on their present data (VOL-24).</summary>
+    public static void KeepMounts(Proposal proposal, Admitted admitted)
+    {
+        foreach (var service in proposal.Written.Where(_ => proposal.Intent == ChangeIntent.Rollback))
+        {
+            if (DataOf(proposal, service) is { } data)
+            {
+                KeptMounts.Apply(service.Next.Spec, data.Service.Spec, data.Mounts);
+            }
+        }
+    }
+
+    public static void RequireKeptData(Proposal proposal, Admitted admitted)
+    {
+        var refusals = new List<string>();
+        foreach (var service in proposal.Written)
+        {
+            if (DataOf(proposal, service) is not { } data || service.Next.Spec.Task.Container is not { } next)
+            {
+                continue;
+            }
+
+            var left = LeftBy(proposal, service, new DataChanges(data, next));
+            if (left.TrueForAll(path => Names(service.Next.Spec, path.Name)))
+            {
+                admitted.Warnings.AddRange(left.Select(path =>
+                    $"service {service.Name} leaves {path.Name} behind{PlaceOf(proposal.View, data, path)}, "
+                    + $"as its label {Label} says"));
+            }
+            else
+            {
+                refusals.Add(Refusal(proposal, data, left));
+            }
+        }
+
+        if (refusals.Count > 0)
+        {
+            throw UseCaseException.Precondition(string.Join('\n', refusals.Take(MaxServices)));
+        }
+    }
+
+    /// <summary>Whether a spec's label names this data.</summary>
+    public static bool Names(ServiceSpec spec, string name)
+    {
+        var value = spec.Annotations.Labels.GetValueOrDefault(Label, "").Replace(", ", ",", StringComparison.Ordinal);
+        return $",{value.Trim()},".Contains($",{name},", StringComparison.Ordinal);
+    }
+
+    /// <summary>The data that a service has before the change; null if it is new, or has no mount for data.</summary>
+    public static ServiceData? DataOf(Proposal proposal, ProposedService service)
+    {
+        var data = RemovedServices.DataOf(proposal.View, ProblemObjects.StackOf(service.Next), service.Name);
+        return data is not null && data.Candidates.Any() ? data : null;
+    }
+
+    private static List<LeftPath> LeftBy(Proposal proposal, ProposedService service, DataChanges changes)
+    {
+        if (VolumeDemand.ConfiguredPolicyOf(service.Next.Spec.Task, proposal.View.Cluster) == VolumeAffinity.None)
+        {
+            return [];
+        }
+
+        // A rollback has kept the mounts. It cannot keep a data directory that the command names.
+        var left = proposal.Intent == ChangeIntent.Rollback ? changes.OfDatabase() : changes.All();
+        var renews = proposal.Deployment?.RenewedServices.Contains(service.Name) == true;
+        return [.. left.Where(path => !(renews && AnonymousVolumes.IsAnonymous(path.Mount)))];
+    }
+
+    private static string Refusal(Proposal proposal, ServiceData data, List<LeftPath> left)
+    {
+        var changes = string.Join(", and ", left.Select(path => path.Change));
+        var names = string.Join(", ", left.Select(path => path.Name + PlaceOf(proposal.View, data, path)));
+        var cause = $"service {data.Service.Spec.Annotations.Name} would leave the data in {names} behind: {changes}.";
+        if (proposal.Intent == ChangeIntent.Rollback)
+        {
+            return $"{cause} Deploy the earlier version with the present data directory instead of rolling back.";
+        }
+
+        var place = proposal.Deployment is null ? "in the same update" : "under deploy.labels";
+        return $"{cause} To leave it on purpose, or once you have copied it, add the label "
+            + $"\"{Label}={string.Join(',', left.Select(path => path.Name))}\" {place}. "
+            + $"To keep it, {string.Join(", and ", left.Select(path => path.HowToKeep).Distinct())}.";
+    }
+
+    private static string PlaceOf(StoreView view, ServiceData data, LeftPath path)
+    {
+        var nodes = data.PlacesOf(path.Mount).Select(place => view.NodeName(place.NodeId)).Distinct().ToList();
+        var more = nodes.Count > MaxNodes ? " and more nodes" : "";
+        return nodes.Count > 0 && LocalMounts.IsLocal(path.Mount)
+            ? $" on {string.Join(" and ", nodes.Take(MaxNodes).Order(StringComparer.Ordinal))}{more}"
+            : "";
+    }
+}
