@@ -7,7 +7,7 @@ namespace SwarmOrleans.Agent.Lifecycle;
 
 /// <summary>
 /// Finds out whether a task with a new image has changed its service's data, before the managers hear of its exit
-/// (REL-20). What it must remember is in the task's status.
+/// (REL-30). What it must remember is in the task's status.
 /// </summary>
 internal sealed class DataChangeCheck(SupervisedTask task, TimeProvider time)
 {

@@ -5,7 +5,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.Images;
 
-/// <summary>On the leader, compares the running images with their tags once a day (VOL-25).</summary>
+/// <summary>On the leader, compares the running images with their tags once a day (VOL-33).</summary>
 /// <param name="store">The replica.</param>
 /// <param name="registries">Null if this manager asks none.</param>
 /// <param name="time">Clock.</param>

@@ -8,7 +8,7 @@ namespace SwarmOrleans.Agent.Volumes;
 
 /// <summary>
 /// Sums up the data files below some paths in one number. It stays the same until one of them is rewritten, renamed or
-/// deleted (REL-20). Failures are <see cref="IOException"/>s.
+/// deleted (REL-30). Failures are <see cref="IOException"/>s.
 /// </summary>
 internal static partial class DataFiles
 {

@@ -5,7 +5,7 @@ using SwarmOrleans.Contracts;
 namespace SwarmOrleans.Agent.Volumes;
 
 /// <summary>
-/// Tells a volume's data from the files that the engine has copied into it from an image (VOL-22). A marker beside the
+/// Tells a volume's data from the files that the engine has copied into it from an image (VOL-30). A marker beside the
 /// volume's <c>_data</c> directory is newer than all those files.
 /// </summary>
 internal static class UnwrittenVolumes

@@ -5,7 +5,7 @@ namespace SwarmOrleans.Contracts;
 
 /// <summary>
 /// The anonymous volumes of a Compose service are named volumes of each slot, so that they have claims (VOL-14).
-/// The service's id is part of the name, and a service that returns to its data has its id again (VOL-23).
+/// The service's id is part of the name, and a service that returns to its data has its id again (VOL-31).
 /// </summary>
 public static class AnonymousVolumes
 {

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts.Databases;
 
 namespace SwarmOrleans.Contracts;
 
-/// <summary>Which mounts of a spec are for data, whatever they contain at present (VOL-22). Pure.</summary>
+/// <summary>Which mounts of a spec are for data, whatever they contain at present (VOL-30). Pure.</summary>
 internal static class DataMounts
 {
     private static readonly string[] ScratchRoots = ["/run/", "/var/run/", "/var/lock/", "/var/log/", "/dev/shm/"];

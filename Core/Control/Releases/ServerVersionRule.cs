@@ -10,7 +10,7 @@ using SwarmOrleans.Orchestration.Volumes;
 
 namespace SwarmOrleans.Control.Releases;
 
-/// <summary>Refuses an older database server on data that a newer release series has written (REL-20).</summary>
+/// <summary>Refuses an older database server on data that a newer release series has written (REL-30).</summary>
 internal static class ServerVersionRule
 {
     public static void Apply(Proposal proposal, Admitted admitted)

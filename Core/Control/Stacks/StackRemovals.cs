@@ -67,7 +67,7 @@ public sealed class StackRemovals(ISwarmStore store)
         return new RemoveStackResponse { Changes = { changes }, Warnings = { warnings } };
     }
 
-    /// <summary>Lets the stack's removed services start on other data than they had (VOL-23).</summary>
+    /// <summary>Lets the stack's removed services start on other data than they had (VOL-31).</summary>
     public async Task ForgetDataAsync(ForgetDataRequest request, CancellationToken cancellationToken)
     {
         var first = await store.ViewAsync(cancellationToken);

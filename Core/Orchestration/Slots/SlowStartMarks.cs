@@ -14,7 +14,7 @@ internal static class SlowStartMarks
         && (work.Progress.Update is { Done: false } || task.IsCanary())
         && ReachesData(work, task);
 
-    /// <summary>Whether a new task's rollback could start another image on its data (REL-20).</summary>
+    /// <summary>Whether a new task's rollback could start another image on its data (REL-30).</summary>
     public static bool MayUpgradeData(Workspace work, SwarmTask task)
     {
         if (work.Progress.Update is not { Done: false } || !DataMounts.Of(task.Spec).Any())

@@ -2,7 +2,7 @@ using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Orchestration.Volumes;
 
-/// <summary>What a node's last report says of the content of a volume or bind path (VOL-22). Pure.</summary>
+/// <summary>What a node's last report says of the content of a volume or bind path (VOL-30). Pure.</summary>
 internal static class CopyContents
 {
     /// <summary>Whether the copy has data, or should have.</summary>

@@ -6,7 +6,7 @@ using Verdict = SwarmOrleans.Contracts.DataCheck.Types.Verdict;
 
 namespace SwarmOrleans.Orchestration.Volumes;
 
-/// <summary>Records which images have changed a service's data, since their tasks do not last (REL-20).</summary>
+/// <summary>Records which images have changed a service's data, since their tasks do not last (REL-30).</summary>
 internal static class DataWriterStep
 {
     private const int MaxWriters = 10;

@@ -4,7 +4,7 @@ using SwarmOrleans.Orchestration.Objects;
 
 namespace SwarmOrleans.Orchestration.Volumes;
 
-/// <summary>A rollback changes a service's program and settings, and leaves it on its data (VOL-24). Pure.</summary>
+/// <summary>A rollback changes a service's program and settings, and leaves it on its data (VOL-32). Pure.</summary>
 internal static class KeptMounts
 {
     private const string DataVariable = $"{DatabaseKind.PostgresData}=";

@@ -5,7 +5,7 @@ using SwarmOrleans.Orchestration.Slots;
 
 namespace SwarmOrleans.Orchestration.Volumes;
 
-/// <summary>Which of a service's mounts hold data, and where that data is (VOL-22). Pure.</summary>
+/// <summary>Which of a service's mounts hold data, and where that data is (VOL-30). Pure.</summary>
 /// <param name="service">A stored service, or what its stack remembers of a removed one.</param>
 internal sealed class ServiceData(Service service)
 {

@@ -5,7 +5,7 @@ using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
 
 namespace SwarmOrleans.Control.Images;
 
-/// <summary>A service with data keeps its image until it is asked to follow its tag (VOL-25). Pure.</summary>
+/// <summary>A service with data keeps its image until it is asked to follow its tag (VOL-33). Pure.</summary>
 internal static class HeldTags
 {
     /// <summary>Pins the specs of a request that keep their image.</summary>

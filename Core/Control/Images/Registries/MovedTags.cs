@@ -7,7 +7,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Images;
 
-/// <summary>Finds the pinned images whose tag stands for another image by now (VOL-25).</summary>
+/// <summary>Finds the pinned images whose tag stands for another image by now (VOL-33).</summary>
 public static class MovedTags
 {
     private const int MaxConcurrency = 8;

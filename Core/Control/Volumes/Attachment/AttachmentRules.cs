@@ -16,7 +16,7 @@ internal static class AttachmentRules
     private const int MaxServices = 20;
     private const int MaxNodes = 5;
 
-    /// <summary>Leaves the services of a rollback on their present data (VOL-24).</summary>
+    /// <summary>Leaves the services of a rollback on their present data (VOL-32).</summary>
     public static void KeepMounts(Proposal proposal, Admitted admitted)
     {
         foreach (var service in proposal.Written.Where(_ => proposal.Intent == ChangeIntent.Rollback))

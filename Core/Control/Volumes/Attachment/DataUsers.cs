@@ -21,7 +21,7 @@ internal sealed class DataUsers(StoreView view, string nodeId)
     public bool Require(string volume) => Of(volume)
         .Any(service => VolumeDemand.PolicyOf(service.Spec.Task, view.Cluster) == VolumeAffinity.Require);
 
-    /// <summary>Whether the claim of a removed service is for data that its stack remembers (VOL-23).</summary>
+    /// <summary>Whether the claim of a removed service is for data that its stack remembers (VOL-31).</summary>
     public bool Remember(VolumeClaim claim) =>
         view.FindByName<Service>(claim.Service) is null
         && view.LocalVolumes.Copy(nodeId, claim.Volume)?.HoldsData() == true

@@ -8,7 +8,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Volumes;
 
-/// <summary>Remembers the directory with a service's data, so that it starts on no other (VOL-23). Pure.</summary>
+/// <summary>Remembers the directory with a service's data, so that it starts on no other (VOL-31). Pure.</summary>
 internal static class ExpectedSources
 {
     /// <summary>Changes a row when a task is about to start on a source that has no fault.</summary>

@@ -8,7 +8,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Volumes;
 
-/// <summary>What a stack remembers of its removed services with data, until they return (VOL-23). Pure.</summary>
+/// <summary>What a stack remembers of its removed services with data, until they return (VOL-31). Pure.</summary>
 internal static class RemovedServices
 {
     private const int MaxPerStack = 200;

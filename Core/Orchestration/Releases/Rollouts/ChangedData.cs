@@ -6,7 +6,7 @@ using Verdict = SwarmOrleans.Contracts.DataCheck.Types.Verdict;
 
 namespace SwarmOrleans.Orchestration.Releases;
 
-/// <summary>No automatic rollback starts an old image on data that a later one has changed (REL-20). Pure.</summary>
+/// <summary>No automatic rollback starts an old image on data that a later one has changed (REL-30). Pure.</summary>
 internal static class ChangedData
 {
     private const string StackLabel = "com.docker.stack.namespace";
