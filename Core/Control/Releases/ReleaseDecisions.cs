@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Orchestration.Releases;
 using SwarmOrleans.Orchestration.Slots;
@@ -58,6 +59,8 @@ public static class ReleaseDecisions
         TasksOfService = id => view.Tasks.OfService(id),
         FindDependency = name => view.FindByName<Service>(name) is { } other ? InputOf(view, other.Id, ids, now) : null,
         FindRelease = () => view.RunningReleaseOf(serviceId),
+        VolumeRows = volume => [.. view.LocalVolumes.ClaimsOf(volume), .. view.LocalVolumes.CopiesOf(volume)],
+        UsesLockedVolume = VolumeLocks.LockTest(view),
         Now = now,
         Ids = ids,
     };

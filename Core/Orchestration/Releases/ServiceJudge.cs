@@ -80,7 +80,8 @@ internal sealed class ServiceJudge(Release release, ReleasedService entry, Relea
 
         var releasedAt = release.StartedAt.ToDateTimeOffset();
         var obstacle = PlacementWaits.FailureOf(service, releasedAt, input.Now)
-            ?? DatabaseWaits.FailureOf(input, releasedAt);
+            ?? DatabaseWaits.FailureOf(input, releasedAt)
+            ?? LostDataWaits.FailureOf(input, releasedAt);
         if (obstacle is not null)
         {
             return ServiceVerdict.Failed(obstacle);
