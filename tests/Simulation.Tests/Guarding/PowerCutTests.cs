@@ -85,7 +85,11 @@ public sealed class PowerCutTests
                 {
                     Annotations = new Annotations { Name = "db" },
                     Replicated = new ReplicatedService { Replicas = 1 },
-                    Task = new TaskSpec { Container = new ContainerSpec { Image = "good:1", Mounts = { mount } } },
+                    Task = new TaskSpec
+                    {
+                        Container = new ContainerSpec { Image = "good:1", Mounts = { mount } },
+                        Placement = new Placement { VolumeAffinity = VolumeAffinity.Prefer },
+                    },
                 });
                 await _world.PauseAsync(20);
                 _home = _world.Agents.Values.Single(agent => agent.Machine.Running.Any());

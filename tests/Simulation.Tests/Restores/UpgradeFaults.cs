@@ -1,5 +1,6 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
+using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Simulation.Kernel;
 using SwarmOrleans.Tests.Simulation.World;
@@ -81,6 +82,11 @@ internal sealed class UpgradeFaults(int seed)
         await _shop.RollBackAsync(1);
         Assert.True(IsUpgraded);
         _shop.EditDatabase = Configure;
+        var refusal = await Assert.ThrowsAsync<UseCaseException>(() => _shop.BeginDeploymentAsync(version: 1));
+        Assert.Contains("would leave the data in db on w01 behind", refusal.Message, StringComparison.Ordinal);
+
+        // Consent to the former mount does not put the former server on the new files.
+        _shop.EditDatabase += spec => spec.Annotations.Labels["swarmorleans.leave-data"] = "db";
         await DeployRefusedAsync();
 
         var undo = await _shop.Get<RestoreWrites>().UndoAsync(new() { Name = Shop.Name }, default);

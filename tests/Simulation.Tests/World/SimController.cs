@@ -65,7 +65,7 @@ internal sealed class SimController(SimExecutor machine, SwarmTask own) : ITaskC
     }
 
     public Task<ContainerStatus?> GetStatusAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<ContainerStatus?>(null);
+        Task.FromResult(machine.Find(own.Id) is null ? null : new ContainerStatus { ContainerId = own.Id });
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 

@@ -42,9 +42,9 @@ internal sealed class SimExecutor(SimGroup group, NodeDescription description) :
     public Task<SuccessorRefusal?> CheckSuccessorAsync(
         SwarmTask task, ContainerSpec successor, CancellationToken cancellationToken)
     {
-        if (successor.Image == Restores.KeptImageTests.MovedImage && task.Spec.Container.Image != successor.Image)
+        if (successor.Image == Restores.LibraryChangeTests.MovedImage && task.Spec.Container.Image != successor.Image)
         {
-            return Task.FromResult<SuccessorRefusal?>(new SuccessorRefusal("another library", IsOfLibrary: true));
+            return Task.FromResult<SuccessorRefusal?>(new SuccessorRefusal("another library"));
         }
 
         var differs = (task.Spec.Container.Image == Restores.UpgradeFaults.NewImage)
