@@ -122,6 +122,11 @@ internal sealed class ContainerSupervisor
             while (true)
             {
                 var pause = await StepAsync(await _policy.ObserveAsync(cancellationToken), cancellationToken);
+                if (_policy.IsComplete)
+                {
+                    await _data.CompareAsync(cancellationToken);
+                }
+
                 if (untilReady && _policy.IsComplete)
                 {
                     // It must not be RUNNING for a moment: a start-first update would stop its predecessor.

@@ -75,7 +75,8 @@ internal sealed class ReplacementPolicy(
     public async Task<TimeSpan> WhileUpAsync(
         ContainerObservation observed, Func<bool> passesChecks, CancellationToken cancellationToken)
     {
-        _wasHealthy |= IsRunning || observed.Health == HealthState.Healthy;
+        var isResuming = _suspension is { IsEnding: true };
+        _wasHealthy |= (IsRunning && !isResuming) || observed.Health == HealthState.Healthy;
         if (observed.Health == HealthState.Unhealthy && (_wasHealthy || !task.Expanded.MayStartSlowly))
         {
             throw await StopUnhealthyAsync(cancellationToken);
@@ -90,6 +91,16 @@ internal sealed class ReplacementPolicy(
         if (IsReady && !IsRunning)
         {
             return TimeSpan.Zero;
+        }
+
+        if (IsReady && isResuming)
+        {
+            await _suspension!.EndAsync(cancellationToken);
+        }
+        else if (isResuming)
+        {
+            routedPorts?.Wake();
+            return StartingPoll;
         }
 
         var hasNewVersion = (task.Controller.ServerVersion ?? Status.ServerVersion) != Status.ServerVersion;

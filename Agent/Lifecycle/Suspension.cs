@@ -12,6 +12,9 @@ internal sealed class Suspension(SupervisedTask task, IRestartableContainer cont
 {
     public bool HasBegun => Lifecycle is { IsSuspended: true };
 
+    /// <summary>The container runs again, and has yet to pass its checks.</summary>
+    public bool IsEnding => Lifecycle is { IsSuspended: false };
+
     /// <summary>The container has to stop, or a restarted agent does not know whether it has.</summary>
     public bool MustStop => (task.Assigned().IsSuspended || HasBegun) && Lifecycle?.Phase != Phase.Stopped;
 
@@ -39,6 +42,11 @@ internal sealed class Suspension(SupervisedTask task, IRestartableContainer cont
         }
 
         await container.AttachAsync(cancellationToken);
+        await ReportAsync(new ContainerLifecycle { Phase = Phase.Starting }, cancellationToken);
+    }
+
+    public async Task EndAsync(CancellationToken cancellationToken)
+    {
         container.Readmit();
         await ReportAsync(lifecycle: null, cancellationToken);
     }

@@ -52,8 +52,8 @@ internal static class InheritedVolumes
         mount is { Type: "volume", Driver: "local", Name.Length: AnonymousNameLength }
         && mount.Name.All(char.IsAsciiHexDigitLower);
 
-    // The slot's last container that has run. The engine lists the newest first.
-    private static async Task<ContainerListResponse?> FindPredecessorAsync(
+    /// <summary>The slot's last container that has run. The engine lists the newest first.</summary>
+    public static async Task<ContainerListResponse?> FindPredecessorAsync(
         DockerClient client, SwarmTask task, CancellationToken cancellationToken)
     {
         var filter = EngineNetworkCalls.Filter("label", $"com.docker.swarm.service.id={task.ServiceId}");

@@ -95,6 +95,7 @@ internal sealed class AssignmentSet(string nodeId, AssignedNetworks? networks = 
         || !sent.RoutedPorts.Equals(task.RoutedPorts)
         || !Equals(sent.Readiness, task.Readiness)
         || sent.IsStandby != task.IsStandby
+        || sent.IsSuspended != task.IsSuspended
         || !sent.Volumes.Equals(task.Volumes)
         || !sent.AssignedGenericResources.Equals(task.AssignedGenericResources);
 

@@ -56,7 +56,8 @@ public sealed partial class Waker(
                 case ObjectKind.Task:
                     AddTask(keys, batch.View, (SwarmTask?)change.Old, (SwarmTask?)change.New);
                     break;
-                case ObjectKind.VolumeOperation when change.New is VolumeOperation { Phase: VolumeOperation.Types.Phase.Stopping } operation:
+                case ObjectKind.VolumeOperation
+                    when change.New is VolumeOperation { Phase: not VolumeOperation.Types.Phase.Copying } operation:
                     keys.UnionWith(operation.ServiceIds.Select(ReconcileKey.Service));
                     break;
                 case ObjectKind.VolumeClaim when change is { Old: VolumeClaim old, New: VolumeClaim claim }:

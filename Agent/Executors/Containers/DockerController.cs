@@ -84,11 +84,12 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
         }
 
         // A later step may fail and be retried many times.
-        _image ??= await engine.Images.RunAsync(_spec, task.Id, cancellationToken);
+        _image ??= await engine.Images.RunAsync(
+            await HeldImages.SpecToPullAsync(engine.Client, task, cancellationToken), task.Id, cancellationToken);
         var pulled = task.Clone();
         pulled.Spec.Container.Image = _image;
         await ImageVolumeCheck.RequireAsync(engine.Client, pulled, cancellationToken);
-        await engine.Seeder.SeedAsync(pulled.Spec.Container, files, cancellationToken);
+        await SeedAsync(pulled.Spec.Container, cancellationToken);
         _warnings = await Errors.TranslateAsync(
             () => InheritedVolumes.TakeAsync(engine.Client, task, cancellationToken));
         await CreateVolumesAsync(pulled.Spec.Container, cancellationToken);
@@ -106,6 +107,15 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
                     engine.Client, task, () => engine.Networks.CreateAsync(task, parameters, CreateContainerAsync));
             },
             cancellationToken);
+    }
+
+    private async Task SeedAsync(ContainerSpec spec, CancellationToken cancellationToken)
+    {
+        if (spec.Secrets.Any(secret => ShippedArchive.Of(secret) is { IsSeed: true }))
+        {
+            await Errors.TranslateAsync(() => UnwrittenVolumes.MarkAsync(
+                engine.Client, task, () => engine.Seeder.SeedAsync(spec, files, cancellationToken)));
+        }
     }
 
     public async Task StartAsync(CancellationToken cancellationToken)

@@ -19,7 +19,9 @@ public static class RoutedTasks
 
     /// <summary>Its agent is about to stop its container for a command, so it gets no new requests.</summary>
     public static bool DrainsForCommand(this SwarmTask task) =>
+        (task.IsSuspended || AwaitsStop(task)) && task.IsRouted();
+
+    private static bool AwaitsStop(SwarmTask task) =>
         task.Command is { Action: Action.Stop or Action.Restart } command
-        && command.Sequence > task.Lifecycle()?.CommandSequence
-        && task.IsRouted();
+        && command.Sequence > task.Lifecycle()?.CommandSequence;
 }

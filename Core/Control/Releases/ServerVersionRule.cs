@@ -25,7 +25,8 @@ internal static class ServerVersionRule
 
             // A stopped service starts only when its user says so, which is after the restore.
             var staysStopped = proposal.Intent == ChangeIntent.Rollback && service.Next.IsStopped();
-            if (!staysStopped && next.Image != data.Service.Spec.Task.Container.Image)
+            var hasOtherImage = next.Image != data.Service.Spec.Task.Container.Image;
+            if (hasOtherImage && !staysStopped && !AttachmentRules.IsRestored(proposal.View, data))
             {
                 Require(proposal, service, data, next);
             }

@@ -20,13 +20,11 @@ internal static class NestedVolumeProblems
 
         var paths = string.Join(", ", task.Status.NestedVolumes);
         var title = VolumeNames.TitleOf(LocalMounts.SourceOf(mount, task, null));
-        var fate = task.Spec.Project is null
-            ? "is lost when the task is replaced"
-            : "is left behind by \"compose down\"";
+        var fate = task.Spec.Project is null ? ", and is lost when the task is replaced" : "";
         var remedy = Remedy.Manual(
             $"copy the data out of the running task, then mount a volume at {paths} itself; "
             + "an anonymous one will do if the data is disposable");
-        var cause = $"its image declares {paths} as a volume, so that data is not in {title}, and {fate}";
+        var cause = $"its image declares {paths} as a volume, so that data is not in {title}{fate}";
         assessment.Add(
             new Symptom(ProblemKinds.NestedVolume, Severity.Warning, ProblemObjects.Of(service), cause, remedy));
     }

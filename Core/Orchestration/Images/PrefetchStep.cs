@@ -85,7 +85,8 @@ internal sealed class PrefetchStep(Workspace work, UpdateConfig config)
             return null;
         }
 
-        var pullsFirst = config.Order != UpdateConfig.Types.UpdateOrder.StartFirst
+        // A task with data does not pull a tag again by itself (VOL-33).
+        var pullsFirst = (config.Order != UpdateConfig.Types.UpdateOrder.StartFirst || DataMounts.Of(Next).Any())
             && Next.Container.PullPolicy != ContainerSpec.Types.PullPolicy.Never
             && MayChangeImage(task);
         return pullsFirst || DatabaseSuccessors.NeedsCheck(work, task) ? task : null;

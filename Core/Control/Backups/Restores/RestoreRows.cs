@@ -257,7 +257,8 @@ public static class RestoreRows
     private static void AddUnmounted(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
     {
         var copies = rows.Select(row => view.LocalVolumes.Copy(row.TargetNodeId, row.Volume)).OfType<VolumeCopy>();
-        foreach (var fault in copies.Select(copy => CopySources.FaultOf(view, copy)).OfType<CopyFault>())
+        var faults = copies.Where(copy => copy.IsUnmounted()).Select(copy => CopySources.FaultOf(view, copy));
+        foreach (var fault in faults.OfType<CopyFault>())
         {
             plan.Warnings.Add($"{fault.Problem}; if you mount it after the restore, it hides the restored data");
         }

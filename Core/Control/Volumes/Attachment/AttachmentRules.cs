@@ -2,6 +2,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Proposals;
+using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Volumes;
 using SwarmOrleans.Store;
 
@@ -38,7 +39,7 @@ internal static class AttachmentRules
                 continue;
             }
 
-            var left = LeftBy(proposal, service, new DataChanges(data, next));
+            var left = LeftBy(proposal, service, data, next);
             if (left.TrueForAll(path => Names(service.Next.Spec, path.Name)))
             {
                 admitted.Warnings.AddRange(left.Select(path =>
@@ -71,7 +72,25 @@ internal static class AttachmentRules
         return data is not null && data.Candidates.Any() ? data : null;
     }
 
-    private static List<LeftPath> LeftBy(Proposal proposal, ProposedService service, DataChanges changes)
+    /// <summary>
+    /// Whether a stopped service has yet to start on restored files. They may be of an earlier version and layout.
+    /// </summary>
+    public static bool IsRestored(StoreView view, ServiceData data)
+    {
+        if (!data.Service.IsStopped())
+        {
+            return false;
+        }
+
+        var lastStart = data.Tasks.Max(task => task.Lifecycle()?.StartedAt ?? task.Meta.CreatedAt);
+        return view.All<VolumeRestore>().Select(row => row.Progress).Any(
+            progress => progress is { HasSwitched: true }
+                && progress.UserIds.Contains(data.Service.Id)
+                && (lastStart is null || progress.SwappedAt > lastStart));
+    }
+
+    private static List<LeftPath> LeftBy(
+        Proposal proposal, ProposedService service, ServiceData data, ContainerSpec next)
     {
         if (VolumeDemand.ConfiguredPolicyOf(service.Next.Spec.Task, proposal.View.Cluster) == VolumeAffinity.None)
         {
@@ -79,7 +98,13 @@ internal static class AttachmentRules
         }
 
         // A rollback has kept the mounts. It cannot keep a data directory that the command names.
+        var changes = new DataChanges(data, next);
         var left = proposal.Intent == ChangeIntent.Rollback ? changes.OfDatabase() : changes.All();
+        if (IsRestored(proposal.View, data))
+        {
+            left = left.Where(path => next.Mounts.All(mount => mount.Source != path.Mount.Source));
+        }
+
         var renews = proposal.Deployment?.RenewedServices.Contains(service.Name) == true;
         return [.. left.Where(path => !(renews && AnonymousVolumes.IsAnonymous(path.Mount)))];
     }

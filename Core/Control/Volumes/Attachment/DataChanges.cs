@@ -31,7 +31,7 @@ internal sealed class DataChanges(ServiceData data, ContainerSpec next)
             yield break;
         }
 
-        if (!Finds(to, from) && HolderOf(from) is { } holder)
+        if (!Finds(to, from) && HolderOf(from) is { } holder && !IsJudgedByItsNode(holder))
         {
             var change = from == to ? Describe(from) : $"its data directory would change from {from} to {to}";
             yield return new LeftPath(holder, NameOf(holder, from), change, $"keep {KeptLayoutOf(holder)}");
@@ -72,10 +72,11 @@ internal sealed class DataChanges(ServiceData data, ContainerSpec next)
 
     private IEnumerable<LeftPath> OfMounts()
     {
-        // A new volume hides what the mount above it has at its path.
+        // A new volume hides what the mount above it has at its path, unless one of the image has always done so.
+        var hidden = data.Tasks.SelectMany(task => task.Status?.NestedVolumes ?? []);
         var added = next.Mounts.Where(mount => mount is { Type: Mount.Types.Type.Volume, Readonly: false })
             .Where(mount => !AnonymousVolumes.IsFromImage(mount) && !DataMounts.IsScratch(mount.Target));
-        foreach (var path in Held.Concat(added).Select(DataMounts.TargetOf).Distinct())
+        foreach (var path in Held.Select(DataMounts.TargetOf).Union(added.Select(DataMounts.TargetOf).Except(hidden)))
         {
             if (HolderOf(path) is { } holder && !Finds(path, path) && !MovesWithItsServer(holder))
             {
@@ -105,8 +106,22 @@ internal sealed class DataChanges(ServiceData data, ContainerSpec next)
     private bool MovesWithItsServer(Mount holder)
     {
         var from = DataDirectories.Of(_present, next);
-        return from is not null && HolderOf(from) == holder && Finds(DataDirectories.Of(next, _present)!, from);
+        var hasDatabase = from is not null && HolderOf(from) == holder;
+        return hasDatabase && (Finds(DataDirectories.Of(next, _present)!, from!) || IsJudgedByItsNode(holder));
     }
+
+    // Only the new image knows where another version of PostgreSQL looks for its files. The running server's node asks
+    // it before anything stops, and names the upgrade that converts them (UPD-30).
+    private bool IsJudgedByItsNode(Mount holder)
+    {
+        var isNewServer = next.Image != _present.Image && DatabaseSpecs.KindOf(next) == DatabaseKind.Postgres;
+        var keepsVolume = next.Mounts.Any(mount => DataDirectories.SourceOf(mount) == DataDirectories.SourceOf(holder));
+        var isServing = data.Tasks.Any(task => task.IsWanted() && task.IsServing() && IsReachable(task.NodeId));
+        return isNewServer && keepsVolume && isServing && DatabaseSpecs.DataOf(next, DatabaseKind.Postgres) is null;
+    }
+
+    private bool IsReachable(string nodeId) =>
+        data.FindNode(nodeId) is { } node && node.RunsSwarmd() && TaskFacts.IsOpen(node);
 
     private bool TurnsOnAppendOnly() =>
         DatabaseSpecs.KindOf(next) == DatabaseKind.Redis && AppendsOnly(next) && !AppendsOnly(_present);
@@ -115,7 +130,8 @@ internal sealed class DataChanges(ServiceData data, ContainerSpec next)
     {
         var holder = DatabaseSpecs.HolderOf(_present.Mounts, path)!;
         var successor = DatabaseSpecs.HolderOf(next.Mounts, path);
-        var to = successor?.Source == holder.Source ? $"another directory of {TitleOf(successor)}" : TitleOf(successor);
+        var isAlike = successor?.Source == holder.Source && TitleOf(successor) == TitleOf(holder);
+        var to = isAlike ? "another directory of it" : TitleOf(successor);
         return $"{path} would change from {TitleOf(holder)} to {to}";
     }
 
