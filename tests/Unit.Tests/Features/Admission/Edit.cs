@@ -35,6 +35,9 @@ internal sealed record Edit(string Service = "web")
     /// <summary>Published for port 80.</summary>
     public uint? Port { get; init; }
 
+    /// <summary>The project's volume that replaces the one at /data.</summary>
+    public string? Volume { get; init; }
+
     public bool RollsBack { get; init; }
 
     public bool Removes { get; init; }
@@ -56,7 +59,7 @@ internal sealed record Edit(string Service = "web")
         Label = Label ?? earlier?.Label,
         Setting = Setting ?? earlier?.Setting,
         Port = Port ?? earlier?.Port,
-        Keys = Keys ?? earlier?.Keys,
+        Keys = Volume is null ? Keys ?? earlier?.Keys : $"volumes: ['{Volume}:/data']",
     };
 
     public string ToYaml() => $$"""

@@ -181,6 +181,8 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
         { RollsBack: true } => $"rollback {edit.Name}",
         { Removes: true } => $"rm {edit.Name}",
         { Replicas: { } replicas } => $"scale {edit.Name}={replicas}",
+        { Volume: { } volume } => $"update {edit.Name} --mount-add src=shop_{volume},dst=/data"
+            + (edit.Setting is null ? "" : $" --label-add {edit.SettingKey}={edit.SettingValue}"),
         { Constraint: { } constraint } => $"update {edit.Name} --constraint-add {constraint}",
         { Megabytes: { } size } => $"update {edit.Name} --reserve-memory {size}MiB",
         { Policy: { } policy } => $"update {edit.Name} --label-add {PolicyLabel}={policy}",
@@ -270,6 +272,8 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
         Set(spec["Labels"]!, PolicyLabel, edit.Policy);
         Set(task["Placement"]!, "Constraints", edit.Constraint is null ? null : new JsonArray(edit.Constraint));
         Set(spec["Labels"]!, edit.SettingKey, edit.SettingValue);
+        var mounts = $$"""[{"Type": "volume", "Source": "shop_{{edit.Volume}}", "Target": "/data"}]""";
+        Set(task["ContainerSpec"]!, "Mounts", edit.Volume is null ? null : JsonNode.Parse(mounts));
         var endpoint = $$"""{"Ports": [{"TargetPort": 80, "PublishedPort": {{edit.Port}} }]}""";
         Set(spec, "EndpointSpec", edit.Port is null ? null : JsonNode.Parse(endpoint));
         var query = $"version={service["Version"]!["Index"]}&rollback={(edit.RollsBack ? "previous" : "")}";
@@ -330,6 +334,11 @@ public abstract class FrontEndTest : MonitoredTest, ILocalNode, IAsyncDisposable
         if (edit.Port is { } port)
         {
             spec.Endpoint = new() { Ports = { new SdkMessages.PortConfig { TargetPort = 80, PublishedPort = port } } };
+        }
+
+        if (edit.Volume is { } volume)
+        {
+            spec.Task.Container.Mounts[0].Source = $"shop_{volume}";
         }
 
         var reserved = spec.Task.Resources.Reservations;

@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Tests.Unit.Releases;
 
 namespace SwarmOrleans.Tests.Unit.Admitting;
 
@@ -12,9 +13,13 @@ public sealed partial class SituationTableTests
         ["machine that has joined again"] = new(t => t.RejoinedAsync(), "a", "b"),
         ["database in the image's volume"] = new(t => t.NestedDatabaseAsync(), Refused, Silent),
         ["two servers on a share"] = new(t => t.SharedDatabaseAsync(), Refused, Silent),
-        ["anonymous volume that fails over"] = new(t => t.AnonymousVolumeAsync(), Warned, Silent)
+        ["renamed volume"] = new(t => t.OtherVolumeAsync(), Refused, Silent, NoField),
+        ["volume left on purpose"] = new(t => t.ConsentAsync(), Warned, Silent, NoField),
+        ["rollback to another volume"] = new(t => t.KeptMountAsync(), "good:1 on shop_next", "good:1 on shop_data"),
+        ["older database server"] = new(t => t.OlderServerAsync(), Refused, Silent),
+        ["directory of a removed service"] = new(t => t.ForgottenDirectoryAsync(), "forgotten", "expected")
         {
-            Fronts = [FrontEnd.Compose, FrontEnd.Service, FrontEnd.Console, FrontEnd.DockerApi, FrontEnd.Sdk],
+            Fronts = [.. WithRevisions, FrontEnd.DockerApi],
         },
         ["rollback onto newer data"] = new(t => t.NewerDataAsync(), Warned, Silent) { Fronts = WithFiles },
         ["database that is being upgraded"] = new(t => t.UpgradingAsync(), Refused, Silent),
@@ -64,11 +69,66 @@ public sealed partial class SituationTableTests
         return await AskAsync(new() { Replicas = 2 }, "two database servers");
     }
 
-    private async Task<string> AnonymousVolumeAsync()
+    private async Task DeployOnDisksAsync(Edit edit)
     {
-        AddNode("b");
-        await DeployAsync(new Edit { Keys = _isHarmful ? "volumes: [/uploads]" : "volumes: [/tmp]" });
-        return await AskAsync(new() { Replicas = 2 }, "a failover would leave");
+        Swarm.Disks ??= new FakeDisks(Swarm);
+        Footer = "volumes: {data: , next: }";
+        await DeployAsync(edit);
+    }
+
+    private async Task WriteAsync(bool writes, string path = "/data/rows")
+    {
+        if (writes)
+        {
+            Swarm.Disks!.Write(Swarm.Serving("web").Single(), path, "row");
+        }
+
+        await PassAsync(3);
+    }
+
+    // Its neighbour's volume is empty.
+    private async Task<string> OtherVolumeAsync()
+    {
+        await DeployOnDisksAsync(new Edit { Volume = "data" });
+        await WriteAsync(_isHarmful);
+        return await AskAsync(new() { Volume = "next" }, "would leave the data in shop_data on a behind");
+    }
+
+    private async Task<string> ConsentAsync()
+    {
+        await DeployOnDisksAsync(new Edit { Volume = "data" });
+        await WriteAsync(_isHarmful);
+        return await AskAsync(new() { Volume = "next", Setting = "leave-data=shop_data" }, "leaves shop_data behind");
+    }
+
+    // Its neighbour has written nothing to the second volume.
+    private async Task<string> KeptMountAsync()
+    {
+        await DeployOnDisksAsync(new Edit { Volume = "data" });
+        await DeployAsync(new Edit { Volume = "next", Image = "good:2" });
+        await WriteAsync(_isHarmful);
+        Assert.True((await ChangeAsync(new() { RollsBack = true })).IsAccepted);
+        return $"{Swarm.Images("web")} on {Swarm.Serving("web").Single().Spec.Container.Mounts.Single().Source}";
+    }
+
+    private async Task<string> OlderServerAsync()
+    {
+        await DeployOnDisksAsync(new Edit { Image = "mysql:8.4.2", Keys = "volumes: ['data:/var/lib/mysql']" });
+        await WriteAsync(writes: true, "/var/lib/mysql/rows");
+        return await AskAsync(new() { Image = _isHarmful ? "mysql:8.0" : "mysql:8.4.1" }, "version 8.0 cannot read");
+    }
+
+    // Its neighbour belongs to a stack, which remembers its data.
+    private async Task<string> ForgottenDirectoryAsync()
+    {
+        Swarm.Disks = new FakeDisks(Swarm);
+        await CtlAsync("service create --name shop_web --image good:1 --reserve-memory 10MiB "
+            + "--mount type=bind,src=/srv/db,dst=/data"
+            + (_isHarmful ? "" : " --label com.docker.stack.namespace=shop"));
+        await PassAsync(10);
+        await WriteAsync(writes: true);
+        Assert.True((await ChangeAsync(new() { Removes = true })).IsAccepted);
+        return View.LocalVolumes.Copy("a", "/srv/db")?.ExpectedSource is null ? "forgotten" : "expected";
     }
 
     private async Task<string> NewerDataAsync()

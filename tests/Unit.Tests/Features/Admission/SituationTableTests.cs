@@ -41,18 +41,11 @@ public sealed partial class SituationTableTests : FrontEndTest
             "good:2",
             new Difference(FrontEnd.DockerApi, "missing:2", SwarmKitRules)),
         ["rollback to a removed node"] = new(t => t.RemovedNodeAsync(), "good:1 on a, said", "good:1 on b"),
-        ["volume left behind"] = new(
-            t => t.LeftVolumeAsync(),
-            "removed, said, listed",
-            "removed",
-            new Difference(FrontEnd.DockerApi, "removed, listed", "Docker's response to a removal has no body")),
-        ["volume policy"] = new(
-            t => t.PolicyAsync(),
-            "None, said",
-            "None",
-            NoField,
-            new(FrontEnd.DockerApi, "None, said, listed", "the docker CLI hides warnings"),
-            new(FrontEnd.Sdk, "None, said, listed", "a program may ignore warnings")),
+        ["volume left behind"] = new(t => t.LeftVolumeAsync(), "removed, listed", "removed"),
+        ["service that leaves its stack"] = new(t => t.LeftStackAsync(), "none, said, listed", "shop")
+        {
+            Fronts = [FrontEnd.Service],
+        },
         ["build overtaken by an update"] = new(t => t.OvertakenAsync(new() { Image = "good:4" }), "good:4", "good:3"),
         ["build overtaken by a rollback"] = new(t => t.OvertakenAsync(new() { RollsBack = true }), "good:1", "good:3"),
         ["build overtaken by a removal"] = new(t => t.OvertakenAsync(new() { Removes = true }), "removed", "good:3"),
@@ -243,15 +236,17 @@ public sealed partial class SituationTableTests : FrontEndTest
         Create(new VolumeCopy { Id = VolumeCopy.IdOf("a", "shop_data"), NodeId = "a", Volume = "shop_data" });
         var answer = await ChangeAsync(new() { Removes = true });
         var state = Swarm.Service("web") is null ? "removed" : "kept";
-        return Outcome(state, answer, "volume shop_data of shop_web stays on a", "volume-left");
+        return Outcome(state, answer, "shop_data", "volume-left");
     }
 
-    private async Task<string> PolicyAsync()
+    private async Task<string> LeftStackAsync()
     {
-        await DeployAsync(new Edit { Keys = _isHarmful ? Volume : "" });
-        var answer = await ChangeAsync(new() { Policy = "none" });
-        var policy = Swarm.Service("web").Spec.Task.Placement.VolumeAffinity;
-        return Outcome($"{policy}", answer, "may start empty", "label-dropped");
+        await DeployAsync(new Edit());
+        var answer = await PlanAndRunAsync($"service update shop_web {(_isHarmful ? "--label" : "--label-add")} a=b");
+        await PassAsync(SettleSeconds);
+        var labels = Swarm.Service("web").Spec.Annotations.Labels;
+        var stack = labels.GetValueOrDefault("com.docker.stack.namespace", "none");
+        return Outcome(stack, answer, "no longer belongs to stack shop", "label-dropped");
     }
 
     // Its neighbour begins after the same change. Only scaling overtakes that one.

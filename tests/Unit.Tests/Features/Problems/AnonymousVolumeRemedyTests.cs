@@ -1,5 +1,3 @@
-using SwarmOrleans.Contracts;
-
 namespace SwarmOrleans.Tests.Unit.Remedies;
 
 public sealed class AnonymousVolumeRemedyTests : RemedyTest
@@ -18,24 +16,5 @@ public sealed class AnonymousVolumeRemedyTests : RemedyTest
             async () => await CtlAsync($"service update db --mount-add src=db,dst={target}"));
 
         Assert.Contains($"no named volume has {place}", problem.Cause);
-    }
-
-    [Fact]
-    public async Task AnonymousVolume_BeginsWithASecondNode_AndEndsWithItsName()
-    {
-        var spec = AnonymousVolumeTests.Blog("/uploads");
-        await Swarm.DeployAsync(spec.Clone());
-        await PassAsync(60);
-        Assert.Null(Find("anonymous-volume"));
-        AddNode("b");
-        var name = Assert.Single(View.All<VolumeClaim>()).Volume;
-        spec.Task.Container.Mounts[0].Source = name;
-
-        await RemedyAsync(
-            "name the volume, which keeps its data: give the service \"volumes: [web-uploads:/uploads]\", "
-            + $"and the file \"volumes: {{web-uploads: {{name: {name}}}}}\"",
-            async () => Assert.DoesNotContain("not copied", string.Concat((await Swarm.StartAsync(spec)).Warnings)));
-
-        Assert.Equal(name, Assert.Single(View.All<VolumeClaim>()).Volume);
     }
 }

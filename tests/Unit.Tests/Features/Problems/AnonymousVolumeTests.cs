@@ -6,51 +6,10 @@ using SwarmOrleans.Tests.Unit.Releases;
 
 namespace SwarmOrleans.Tests.Unit.Remedies;
 
-/// <summary>The warnings before a failover, and the backups of a slot's earlier volumes (VOL-23, BAK-80).</summary>
+/// <summary>The backups of a slot's earlier volumes (BAK-80).</summary>
 public sealed class AnonymousVolumeTests : MonitoredTest
 {
-    private const string Warning = "a failover would leave";
-
     private readonly List<string> _warnings = [];
-
-    [Theory]
-    [InlineData("/www/uploads", "", true)]
-    [InlineData("/tmpl", "", true)]
-    [InlineData("/tmp", "", false)]
-    [InlineData("/var/cache/nginx/", "", false)]
-    [InlineData("/app/node_modules", "", false)]
-    [InlineData("/run/php", "", false)]
-    [InlineData("/www/uploads", "no route", false)]
-    [InlineData("/www/uploads", "named volume", false)]
-    [InlineData("/www/uploads", "constraint", false)]
-    [InlineData("/www/uploads", "prefer", false)]
-    public async Task UpAndStatus_WarnOnlyOfDataThatAFailoverLeaves(string path, string difference, bool warns)
-    {
-        AddNode("b");
-        var spec = difference == "named volume" ? Blog(path).WithData() : Blog(path);
-        spec.Annotations.Labels.Remove(difference == "no route" ? "swarmorleans.route" : "");
-        spec.Annotations.Labels["swarmorleans.volume-affinity"] = difference == "prefer" ? "prefer" : "require";
-        spec.Task.Placement = difference == "constraint" ? new() { Constraints = { "node.id==a" } } : null;
-
-        var deployed = await Swarm.StartAsync(spec);
-        await PassAsync(30);
-
-        Assert.Equal(warns, deployed.Warnings.Any(text => text.Contains(Warning, StringComparison.Ordinal)));
-        Assert.Equal(warns, Status().Contains(Warning, StringComparison.Ordinal));
-        Assert.DoesNotContain(Warning, Swarm.History[0].Services[0].Warning);
-    }
-
-    [Fact]
-    public async Task VolumeOfTheImage_IsWarnedOfOnce_ByTheFirstRelease()
-    {
-        AddNode("b");
-        var deployed = await Swarm.StartAsync(Blog());
-        Change<Service>(Swarm.Service("web").Id, web => AnonymousVolumes.SetImageTargets(web.Spec.Task, ["/www"]));
-
-        var warning = (await Swarm.EndAsync(deployed)).Services[0].Warning;
-
-        Assert.Equal(2, warning.Split("\"volumes: [web-www:/www]\"").Length);
-    }
 
     [Fact]
     public async Task EarlierVolumes_AreThoseOfTheSameServiceSlotAndPath()
@@ -100,7 +59,7 @@ public sealed class AnonymousVolumeTests : MonitoredTest
         Assert.Matches("of second, .* of first", Assert.Throws<UseCaseException>(() => Choose(row, 25, "")).Message);
     }
 
-    internal static ServiceSpec Blog(params string[] paths)
+    private static ServiceSpec Blog(params string[] paths)
     {
         var spec = ReleaseWorld.Routed("good:1");
         spec.Annotations.Labels["swarmorleans.volume-affinity"] = "require";

@@ -19,16 +19,14 @@ public sealed class ChangeRemedyTests : RemedyTest
     }
 
     [Fact]
-    public async Task LabelDropped_EndsWithTheLabels()
+    public async Task LabelDropped_EndsWithTheLabel()
     {
-        var spec = Spec("db");
-        spec.Annotations.Labels["swarmorleans.volume-affinity"] = "require";
-        await Swarm.DeployAsync(spec);
-        Assert.Matches("belongs to stack shop.*may start empty", await CtlAsync("service update shop_db --label a=b"));
+        await Swarm.DeployAsync(Spec("db"));
+        Assert.Contains("no longer belongs to stack shop", await CtlAsync("service update shop_db --label a=b"));
 
         await RemedyAsync("undo that");
 
-        Assert.Equal(VolumeAffinity.Require, Swarm.Service("db").Spec.Task.Placement.VolumeAffinity);
+        Assert.Equal("shop", Swarm.Service("db").Spec.Annotations.Labels["com.docker.stack.namespace"]);
     }
 
     [Fact]
@@ -36,8 +34,7 @@ public sealed class ChangeRemedyTests : RemedyTest
     {
         await Swarm.DeployAsync(Spec("db"));
         Create(new VolumeCopy { Id = VolumeCopy.IdOf("a", "data"), NodeId = "a", Volume = "data" });
-        Assert.Contains("no service mounts it", await CtlAsync("service rm shop_db --dry-run"));
-        Assert.Contains("no service mounts it", await CtlAsync("stack rm shop"));
+        await CtlAsync("stack rm shop");
 
         await RemedyAsync("mount it again", () => Swarm.DeployAsync(Spec("renamed")));
     }

@@ -2,6 +2,7 @@ using SwarmOrleans.Cli.CommandTree;
 using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Access;
+using SwarmOrleans.Control.Images;
 using SwarmOrleans.Control.Monitoring;
 using SwarmOrleans.Control.Nodes;
 using SwarmOrleans.Control.Problems;
@@ -60,6 +61,9 @@ public abstract class MonitoredTest : IManagerHealth
     private protected Func<IEnumerable<Symptom>> Probed { get; set; } = () => [];
 
     private protected Func<Task> EachSecond { get; set; } = () => Task.CompletedTask;
+
+    /// <summary>Null for a manager that asks no registry.</summary>
+    private protected RegistryConnector? Registries { get; set; }
 
     /// <summary>Further gRPC services of the manager.</summary>
     private protected List<object> MoreServices { get; } = [];
@@ -203,7 +207,9 @@ public abstract class MonitoredTest : IManagerHealth
             new(Store, _ids, time), new(Store, time), new(Store), new(Store, this, time), new(Store, time),
             new(Store, _ids), new(Store, _ids), new(Store, _ids), new(Store, _ids), new(Store, _ids), new(Store, _ids),
             records: new NodeRecords(Store, Machines, time));
-        var deployments = new StackDeployments(Store, _ids, time);
+        var deployments = new StackDeployments(Store, _ids, time, registries: Registries);
+        var catalog = WithVolumes?.Catalog ?? Swarm.Disks?.Catalog;
+        var operations = WithVolumes?.Operations ?? Swarm.Disks?.Operations;
         var proxies = new ProxyStatuses(Store, Machines, time);
         return
         [
@@ -225,7 +231,7 @@ public abstract class MonitoredTest : IManagerHealth
             new LoginService(new UserLogins(Store, time)),
             new AccessService(new AccessTokens(Store, _ids, time)),
             new NotificationService(new ChannelWrites(Store, _ids), Machines, _ids, time),
-            new LocalVolumeService(WithVolumes?.Catalog!, WithVolumes?.Operations!, null!, null!, null!),
+            new LocalVolumeService(catalog!, operations!, null!, null!, null!),
             new CommandLine.AgentlessServices(),
         ];
     }

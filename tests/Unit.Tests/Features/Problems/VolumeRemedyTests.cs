@@ -152,9 +152,10 @@ public sealed class VolumeRemedyTests : RemedyTest
     {
         var swarm = (await StartAsync(VolumeAffinity.Require)).Swarm;
         Change<SwarmTask>(swarm.Tasks("db")[0].Id, task => task.Status.NestedVolumes.Add("/m0/data"));
+        var mount = new Mount { Type = Mount.Types.Type.Volume, Source = "own", Target = "/m0/data" };
 
         var problem = await RemedyAsync(
-            "copy the data", () => swarm.UpdateAsync("db", spec => spec.Task.Container.Mounts[0].Target = "/m0/data"));
+            "copy the data", () => swarm.UpdateAsync("db", spec => spec.Task.Container.Mounts.Add(mount)));
 
         Assert.Contains("declares /m0/data as a volume, so that data is not in volume data", problem.Cause);
     }
@@ -165,7 +166,7 @@ public sealed class VolumeRemedyTests : RemedyTest
         WithVolumes = swarm;
         EachSecond = CompleteOperationsAsync;
         await swarm.ReportAsync("a", volumes);
-        await swarm.DeployAsync(ClaimWorld.Spec("db", string.Join(' ', volumes)));
+        await swarm.DeployAsync(ClaimWorld.Spec("db", string.Join(' ', volumes), affinity: VolumeAffinity.Prefer));
         await swarm.SetNodeAsync("a", State.Down);
         await swarm.ReportAsync(swarm.NodesOf("db"), volumes);
         await swarm.SetNodeAsync("a", State.Ready);

@@ -229,38 +229,14 @@ public sealed class ReleaseFactTests
         Assert.False(_world.HasFailedRelease());
     }
 
-    [Theory]
-    [InlineData("/var/lib/postgresql/data/pgdata", 1)]
-    [InlineData("/var/lib/postgresql/data", 0)]
-    public async Task Plan_NamesAnotherDataDirectory(string directory, int count)
-    {
-        var database = Spec("db", "postgres:15").WithData();
-        database.Task.Container.Mounts[0].Target = "/var/lib/postgresql/data";
-        await _world.StartAsync(database);
-        var moved = database.Clone();
-        moved.Task.Container.Env.Add($"PGDATA={directory}");
-
-        var warnings = await WarningsAsync(() => _world.StartAsync(moved));
-
-        Assert.Equal(count, warnings.Count(text => text.Contains("may start with an empty database")));
-    }
-
     [Fact]
-    public async Task Plan_NamesAPathThatGetsAnotherVolume()
+    public async Task Plan_NamesAnUpgradeThatItInterrupts()
     {
-        await _world.DeployAsync(Spec("db", "good:1").WithData("pg15"));
-        Assert.Empty(await WarningsAsync(() => _world.StartAsync(Spec("db", "good:2").WithData("pg15"))));
+        await _world.DeployAsync(Spec("db", "good:1").WithData());
+        Assert.Empty(await WarningsAsync(() => _world.StartAsync(Spec("db", "good:2").WithData())));
+        Assert.Empty(await WarningsAsync(() => _world.StartAsync(Spec("db", "good60:3").Checked().WithData())));
         Assert.Equal(
-            [
-                "/data in shop_db changes from volume pg15 to volume pg16; the data is not copied; "
-                    + "to go on with the present data, declare the new volume with \"name: pg15\"",
-            ],
-            await WarningsAsync(() => _world.StartAsync(Spec("db", "good60:3").Checked().WithData("pg16"))));
-        Assert.Equal(
-            [
-                "/data in shop_db changes from volume pg16 to volume pg15; the data is not copied",
-                "this interrupts shop_db, which is not ready yet and may be upgrading its data",
-            ],
+            ["this interrupts shop_db, which is not ready yet and may be upgrading its data"],
             await WarningsAsync(() => _world.StartRollbackAsync()));
     }
 

@@ -55,6 +55,9 @@ internal sealed class ReleaseWorld
     /// <summary>If set, it runs the tasks, and they restart in place.</summary>
     public LastingContainers? Containers { get; set; }
 
+    /// <summary>If set, the nodes have volumes, and a task starts only if their guard admits it.</summary>
+    public FakeDisks? Disks { get; set; }
+
     /// <summary>The tasks of a node that is down report nothing, not even their shutdown.</summary>
     public bool AreDownNodesSilent { get; set; }
 
@@ -225,6 +228,7 @@ internal sealed class ReleaseWorld
             Obey(task);
         }
 
+        await (Disks?.StepAsync() ?? Task.CompletedTask);
         foreach (var service in View.All<Service>().Where(service => service.Canary is not null))
         {
             var input = ReleaseDecisions.InputOf(View, service.Id, _ids, Time.GetUtcNow());
@@ -289,13 +293,29 @@ internal sealed class ReleaseWorld
         if (state > task.Observed())
         {
             var now = Timestamp.FromDateTimeOffset(Time.GetUtcNow());
+            if (state == TaskState.Starting && Disks?.Admit(task) is { Length: > 0 } reason)
+            {
+                Hold(task, reason);
+                return;
+            }
+
             var status = new SwarmTaskStatus { State = state, Timestamp = now };
             status.Container = new ContainerStatus { ExitCode = state == TaskState.Failed ? 1 : 0 };
+            Disks?.Complete(task, status);
             if (state == TaskState.Starting && task.Spec.Container.Image.StartsWith("deaf", StringComparison.Ordinal))
             {
                 status.ClosedPorts = new ClosedPorts { Ports = { 80 }, Listeners = { "0.0.0.0:3000" } };
             }
 
+            Commit(new StoreTransaction().Update(new SwarmTask(task) { Status = status }));
+        }
+    }
+
+    private void Hold(SwarmTask task, string reason)
+    {
+        var status = new SwarmTaskStatus(task.Status) { State = TaskState.Ready, WaitsForVolume = true, Err = reason };
+        if (!status.Equals(task.Status))
+        {
             Commit(new StoreTransaction().Update(new SwarmTask(task) { Status = status }));
         }
     }

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Stacks;
-using SwarmOrleans.Store.Trying;
 using SwarmOrleans.Tests.Unit.Compose;
 using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
 using When = SwarmOrleans.Contracts.DeployStackRequest.Types.ResolveImage;
@@ -11,8 +10,6 @@ namespace SwarmOrleans.Tests.Unit.Control;
 /// <summary>What <c>compose up</c> says when it puts data at risk.</summary>
 public sealed class ProjectWarningTests : IDisposable
 {
-    private const string MovedTag = "^service shop_db has data .* db:latest has moved; --resolve-image changed";
-
     private readonly ProjectDirectory _directory = new();
     private readonly ClaimWorld _world = new();
     private readonly FakeTimeProvider _time = new();
@@ -26,40 +23,6 @@ public sealed class ProjectWarningTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Theory]
-    [InlineData("volumes: ['data:/data']", true)]
-    [InlineData("volumes: [/data]", true)]
-    [InlineData("volumes: ['/srv/db:/data']", true)]
-    [InlineData("volumes: ['data:/data:ro', '/srv/db:/db:ro', '/run/db.sock:/db.sock']", false)]
-    [InlineData("tmpfs: [/data]", false)]
-    public async Task MovedTag_WarnsOfAServiceWithData_AlsoInADryRun(string keys, bool warns)
-    {
-        Assert.Empty(await DeployAsync(Request(keys)));
-        Assert.Empty(await DeployAsync(Request(keys)));
-        _version = '2';
-
-        var request = Request(keys);
-        await _deployments.PinImagesAsync(request, Stop);
-        var planned = (await _deployments.TryAsync(new TrialStore(_world.View, _time), request, Stop)).Warnings;
-
-        Assert.Equal(planned, await DeployAsync(Request(keys)));
-        Assert.Equal(warns ? 1 : 0, planned.Count);
-        Assert.All(planned, warning => Assert.Matches(MovedTag, warning));
-    }
-
-    [Fact]
-    public async Task MovedTag_IsNoWarning_IfTheServiceIsReplacedAnyway_OrKeepsItsImage()
-    {
-        await DeployAsync(Request("volumes: [/data]"));
-        _version = '2';
-        var keeping = Request("volumes: [/data]");
-        keeping.ResolveImage = When.Changed;
-
-        Assert.Empty(await DeployAsync(keeping));
-        Assert.EndsWith("1", _world.Service("shop_db").Spec.Task.Container.Image, StringComparison.Ordinal);
-        Assert.Empty(await DeployAsync(Request("volumes: [/data], environment: [A=b]")));
-    }
-
     [Fact]
     public async Task ServiceOfAnEarlierRelease_IsWarnedOnce_WhenItIsReplaced()
     {
@@ -69,10 +32,8 @@ public sealed class ProjectWarningTests : IDisposable
         Assert.Empty(await DeployAsync(Request("volumes: [/data]")));
         _version = '2';
 
-        Assert.Collection(
-            await DeployAsync(Request("volumes: [/data]")),
-            warning => Assert.Matches(MovedTag, warning),
-            warning => Assert.Matches("^service shop_db .* only if that runs on the same node$", warning));
+        var warning = Assert.Single(await DeployAsync(Request("volumes: [/data]")));
+        Assert.Matches("^service shop_db .* only if that runs on the same node$", warning);
         Assert.Empty(await DeployAsync(Request("volumes: [/data], environment: [A=b]")));
     }
 

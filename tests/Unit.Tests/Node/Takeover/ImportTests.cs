@@ -99,6 +99,23 @@ public sealed class ImportTests
         Assert.Equal(["service misplaced", "service traefik", "service new-credentials"], report.Restarts.Select(line => line.Split(':')[0]));
     }
 
+    [Fact]
+    public void Report_NamesTheServicesThatBeginToWaitForTheirData()
+    {
+        _swarm.Run("web", "a");
+        _swarm.Run("proxy", "a", DockerSwarm.MountSocket);
+        _swarm.Run("cache", "b", spec => AddVolume(spec, "/var/cache/app"));
+        _swarm.Run("db", "c", spec => AddVolume(spec, "/data"));
+        _swarm.Run("on-each-node", "c", spec => AddVolume(spec, "/data")).Spec.Global = new GlobalService();
+
+        var report = ImportChecks.Report(_swarm.State(), allowsUntested: false, _swarm.Time.GetUtcNow());
+
+        Assert.Matches("their data: db\\. .*volume-affinity=prefer", string.Join('\n', report.Differences));
+
+        static void AddVolume(ServiceSpec spec, string path) => spec.Task.Container.Mounts.Add(
+            new Mount { Type = Mount.Types.Type.Volume, Source = "data", Target = path });
+    }
+
     [Theory]
     [InlineData("FIPS")]
     [InlineData("root CA's key")]

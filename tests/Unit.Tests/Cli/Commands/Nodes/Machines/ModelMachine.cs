@@ -32,6 +32,8 @@ internal sealed class ModelMachine(string name, ModelSwarm swarm) : IRootShell
     /// <summary>Its swarmd is older than the oldest version that a running swarm can be upgraded from.</summary>
     public bool IsTooOld { get; set; }
 
+    public uint Level { get; set; } = ProtocolLevels.Current;
+
     public bool IsUp { get; set; }
 
     public bool IsLocked { get; private set; }

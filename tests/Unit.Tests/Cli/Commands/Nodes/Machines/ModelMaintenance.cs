@@ -41,7 +41,7 @@ internal sealed class ModelMaintenance(ModelSwarm swarm)
     }
 
     public Task<ListServicesResponse> ListServices(ListServicesRequest request, ServerCallContext context) =>
-        Task.FromResult(new ListServicesResponse { Services = { _service } });
+        Task.FromResult(new ListServicesResponse { Services = { _service, swarm.Services } });
 
     public Task<ListAssessmentsResponse> ListAssessments(ListAssessmentsRequest request, ServerCallContext context)
     {

@@ -28,12 +28,13 @@ internal sealed class ModelManager(ModelSwarm swarm) : SwarmOrleans.Contracts.Co
         var nodes = members.Select(machine => new Node(machine.Stored)
         {
             Id = machine.Name,
-            Spec = new() { Annotations = new(), DesiredRole = machine.Role!.Value },
+            Role = machine.Role!.Value,
+            Spec = new() { Annotations = new(), DesiredRole = machine.Role.Value },
             Description = new()
             {
                 Hostname = machine.Name,
                 SwarmdVersion = machine.Reported,
-                ProtocolLevel = machine.IsTooOld ? 0 : ProtocolLevels.Current,
+                ProtocolLevel = machine.IsTooOld ? 0 : machine.Level,
             },
             Status = new(machine.Stored.Status ?? new())
             {

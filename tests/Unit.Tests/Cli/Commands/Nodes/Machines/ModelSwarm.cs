@@ -58,6 +58,9 @@ internal sealed class ModelSwarm : IDisposable
 
     public Func<Problem[]> Problems { get; set; } = () => [];
 
+    /// <summary>Those besides the one that every swarm runs.</summary>
+    public List<Service> Services { get; } = [];
+
     public List<Finding> Findings { get; } = [];
 
     public List<VolumeRestore> Restores { get; } = [];

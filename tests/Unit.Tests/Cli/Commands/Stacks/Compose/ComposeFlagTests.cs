@@ -114,7 +114,7 @@ public sealed class ComposeFlagTests : ComposeTest
     [Theory]
     [InlineData(PullPolicy.Default, false, "x:1 is up to date")]
     [InlineData(PullPolicy.Default, true, "at the next \"up\"")]
-    [InlineData(PullPolicy.Missing, true, "at the next \"up --pull always\"")]
+    [InlineData(PullPolicy.Missing, true, "at the next \"up\"")]
     public void Pull_NamesTheCommandThatUpdatesAnImage(PullPolicy policy, bool hasMoved, string text)
     {
         var wanted = new ContainerSpec { Image = "x:1", PullPolicy = policy };

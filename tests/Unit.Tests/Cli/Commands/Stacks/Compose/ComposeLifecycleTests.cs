@@ -177,7 +177,8 @@ public sealed class ComposeLifecycleTests : RunningProjectTest
 
         var output = await ComposeAsync(line);
 
-        Says(losesAnonymous ? $"Removed volume {anonymous} on a" : $"Kept volume {anonymous} on a: it is anon", output);
+        Assert.Equal(losesAnonymous, output.Contains($"Removed volume {anonymous} on a", StringComparison.Ordinal));
+        Assert.Equal(losesAnonymous, !Volumes.Left.Contains(anonymous, StringComparison.Ordinal));
         Assert.EndsWith(losesNamed ? "shop_both@a" : "shop_own@a shop_both@a", Volumes.Left, StringComparison.Ordinal);
         Assert.Equal(losesNamed, Volumes.Left == "shop_both@a");
     }

@@ -1,4 +1,6 @@
+using System.Text.RegularExpressions;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
 using static SwarmOrleans.Tests.Unit.CommandLine.ClusterCreationTests;
 
 namespace SwarmOrleans.Tests.Unit.CommandLine;
@@ -96,6 +98,30 @@ public sealed class ClusterUpgradeTests
         await RefusesAsync(message, swarm.UpgradeAsync("0.5.0"));
 
         Assert.Empty(swarm.Events);
+    }
+
+    [Theory]
+    [InlineData(ProtocolLevels.Oldest)]
+    [InlineData(ProtocolLevels.Current)]
+    public async Task DryRun_NamesTheServicesThatBeginToWaitForTheirData(uint level)
+    {
+        using var swarm = await StartAsync(1);
+        swarm.Machines[0].Level = level;
+        swarm.IsDryRun = true;
+        ServiceSpec[] specs =
+        [
+            ClaimWorld.Spec("files", "/srv/files"),
+            ClaimWorld.Spec("db", "data"),
+            ClaimWorld.Spec("web", ""),
+            ClaimWorld.Spec("cache", "keys", affinity: VolumeAffinity.Prefer),
+            ClaimWorld.Spec("waiting", "rows", affinity: VolumeAffinity.Require),
+        ];
+        swarm.Services.AddRange(specs.Select(spec => new Service { Spec = spec }));
+
+        await swarm.UpgradeAsync("0.5.0");
+
+        var names = Regex.Match($"{swarm.Output}", @"wait for the node that has their data: (.*?)\.").Groups[1].Value;
+        Assert.Equal(level == ProtocolLevels.Oldest ? "db, files" : "", names);
     }
 
     [Fact]
