@@ -63,6 +63,9 @@ internal sealed class ServiceWorld
     /// <summary>For how long a task that stops has been waited for, by a clock that does not jump.</summary>
     public Func<string, TimeSpan> AwaitedFor { get; set; } = _ => TimeSpan.MaxValue;
 
+    /// <summary>The kind of operation that has locked the volumes of all tasks; null for none.</summary>
+    public VolumeOperation.Types.Type? Locking { get; set; }
+
     /// <summary>Called after each step.</summary>
     public Action<ServiceWorld>? Invariant { get; set; }
 
@@ -200,6 +203,8 @@ internal sealed class ServiceWorld
             TasksOnNode = id => _tasks.Values.Where(t => t.NodeId == id),
             Now = Now,
             AwaitedFor = AwaitedFor,
+            UsesLockedVolume = Locking is null ? null : _ => true,
+            IsBeingBackedUp = _ => Locking == VolumeOperation.Types.Type.Backup,
             Ids = _ids,
         });
         foreach (var task in decision.Create)

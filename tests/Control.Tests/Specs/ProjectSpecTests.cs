@@ -69,7 +69,7 @@ public sealed class ProjectSpecTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task AnonymousVolumes_AreRequiredByOneReplica_AndPreferredBySeveral_WithoutARestart()
+    public async Task AnonymousVolumes_AreRequiredByAnyNumberOfReplicas_ButNotByAJob()
     {
         await DeployAsync();
         var single = Stored.Spec.Task;
@@ -80,7 +80,7 @@ public sealed class ProjectSpecTests : IAsyncDisposable
         Assert.True(ofJob.IsOptional(ofJob.Volumes[0].Name));
 
         await _world.UpdateServiceAsync(Stored, spec => spec.Replicated.Replicas = 2);
-        Assert.Equal(VolumeAffinity.Prefer, VolumeDemand.PolicyOf(Stored.Spec.Task, null));
+        Assert.Equal(VolumeAffinity.Require, VolumeDemand.PolicyOf(Stored.Spec.Task, null));
         Assert.True(NormalSpec.Equal(single, Stored.Spec.Task));
     }
 

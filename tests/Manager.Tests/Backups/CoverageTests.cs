@@ -122,7 +122,11 @@ public sealed class CoverageTests
         BoundProject.Record(_world, directory: "/root");
         await _world.DeployAsync(Spec("web", "/root/data"));
 
-        await _world.UpdateAsync("web", spec => spec.Task.Container.Mounts.Clear());
+        await _world.UpdateAsync("web", spec =>
+        {
+            spec.Task.Container.Mounts.Clear();
+            ClaimWorld.Leave(spec, "/root/data");
+        });
 
         Assert.Equal(BackupGap.Unmounted, Assert.Single(Units).Gap);
         Assert.Throws<UseCaseException>(() => BindUnits.Find(_world.View, "/root", ""));

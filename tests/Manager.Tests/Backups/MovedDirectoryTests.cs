@@ -28,7 +28,7 @@ public sealed class MovedDirectoryTests
             world.Commit(new StoreTransaction().Create(ended));
         }
 
-        await world.UpdateAsync("app", spec => spec.Task.Container.Mounts[0].Source = Present);
+        await world.UpdateAsync("app", BindPresentPath);
 
         var writes = new RestoreWrites(world.Store, world, null!, ids, TimeProvider.System);
         var refusal = await Assert.ThrowsAsync<UseCaseException>(
@@ -49,7 +49,7 @@ public sealed class MovedDirectoryTests
         var world = new ClaimWorld();
         BoundProject.Record(world);
         await world.DeployAsync(BoundProject.Spec("app", $"{earlier} /shop/b/data"));
-        await world.UpdateAsync("app", spec => spec.Task.Container.Mounts[0].Source = Present);
+        await world.UpdateAsync("app", BindPresentPath);
         var row = RestoreRows.OfBind(world.View, new() { Volume = Present }, new RandomIdSource(new Random(2)));
         var wanted = new StartRestoreRequest { Before = new() { Seconds = before }, Snapshots = { id } };
         var warnings = new List<string>();
@@ -64,5 +64,11 @@ public sealed class MovedDirectoryTests
             row,
             new SnapshotChoice(path, ["app.1"], ""),
             [new BackupSnapshot { Id = $"id{time}", Owner = "app.1", Lineage = of, Time = new() { Seconds = time } }]);
+    }
+
+    private static void BindPresentPath(ServiceSpec spec)
+    {
+        ClaimWorld.Leave(spec, spec.Task.Container.Mounts[0].Source);
+        spec.Task.Container.Mounts[0].Source = Present;
     }
 }

@@ -86,7 +86,7 @@ public sealed class RetirementTests
     [Fact]
     public async Task Force_PutsNoSecondWriterOnAnotherReplicasVolume()
     {
-        await Swarm.DeployAsync(ClaimWorld.Spec("db", "data", replicas: 3));
+        await Swarm.DeployAsync(ClaimWorld.Preferring("db", "data", replicas: 3));
 
         Assert.Contains("would write to another's copy", await RefusalAsync(force: true));
     }

@@ -164,7 +164,7 @@ public sealed class LostTaskTests
     [Fact]
     public async Task AfterAnOutage_PreferWaitsForTheNode_UntilTheWaitIsEnded()
     {
-        await _world.DeployAsync(ClaimWorld.Spec("db", "data"));
+        await _world.DeployAsync(ClaimWorld.Preferring("db", "data"));
         var awaited = new NodeStatus { State = NodeState.Down, AwaitedSince = new Timestamp() };
 
         await _world.ChangeNodeAsync("a", node => node.Status = awaited);

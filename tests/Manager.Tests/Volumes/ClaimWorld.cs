@@ -78,6 +78,12 @@ internal sealed class ClaimWorld : IVolumeAgents
         },
     };
 
+    public static ServiceSpec Preferring(string name, string mounts, ulong replicas = 1) =>
+        Spec(name, mounts, replicas, VolumeAffinity.Prefer);
+
+    /// <summary>Gives a spec the consent to leave the data of a volume or path.</summary>
+    public static void Leave(ServiceSpec spec, string data) => spec.Annotations.Labels[AttachmentRules.Label] = data;
+
     public void Pass(TimeSpan time) => _time.Advance(time);
 
     public Service Service(string name) => View.FindByName<Service>(name)!;

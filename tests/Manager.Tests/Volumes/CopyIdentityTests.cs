@@ -67,7 +67,7 @@ public sealed class CopyIdentityTests
     public async Task ServiceThatOnlyPrefersTheData_DoesNotAcceptItsLoss_ForOneThatRequiresIt()
     {
         var world = await GuardWorld.StartAsync(VolumeAffinity.Require);
-        await world.Swarm.DeployAsync(ClaimWorld.Spec("backup", GuardWorld.Data));
+        await world.Swarm.DeployAsync(ClaimWorld.Preferring("backup", GuardWorld.Data));
         await LoseAsync(world, "deleted");
 
         Assert.StartsWith(

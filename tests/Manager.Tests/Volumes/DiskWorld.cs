@@ -14,6 +14,9 @@ internal sealed class DiskWorld(string volume)
 
     public ObservedSource Source { get; set; } = Mounted;
 
+    /// <summary>The agent's watcher has seen a write.</summary>
+    public bool HasSeenWrite { get; set; }
+
     public static ObservedSource Mounted => new() { Path = Bind, MountPoint = "/mnt" };
 
     public static ObservedSource Unmounted => new() { Path = Bind, MountPoint = "/", IsEmpty = true };
@@ -43,12 +46,13 @@ internal sealed class DiskWorld(string volume)
     }
 
     /// <summary>Reports as an agent does: first without the paths that the managers watch.</summary>
-    public async Task ReportAsync()
+    public async Task<LocalVolumeResponse> ReportAsync()
     {
         var inventory = new VolumeInventory { Local = { volume == Device ? [Device] : (string[])[] } };
         var response = await Swarm.Catalog.ReportAsync("a", inventory, default);
         inventory.Sources.Add(response.WatchedPaths.Concat(inventory.Local).ToDictionary(name => name, _ => Source));
-        await Swarm.Catalog.ReportAsync("a", inventory, default);
+        inventory.Written.Add(inventory.Sources.Keys.Where(_ => HasSeenWrite));
+        return await Swarm.Catalog.ReportAsync("a", inventory, default);
     }
 
     public async Task ClaimAsync()

@@ -103,7 +103,7 @@ public sealed class UnmountedDiskTests
     {
         var world = new DiskWorld(DiskWorld.Bind);
         await world.DeployAsync(spec => spec.Task.Container.Mounts[0].Readonly = true);
-        await (ranBeforeUpgrade ? world.ReportAsync() : world.AdmitAsync());
+        await (ranBeforeUpgrade ? (Task)world.ReportAsync() : world.AdmitAsync());
 
         world.Source = DiskWorld.Unmounted;
         Assert.Contains(Cause, await world.AdmitAsync());

@@ -59,13 +59,13 @@ public sealed class VolumeAffinityTests
     public async Task RedeployedService_FollowsTheWriterThatHasLeftItsCopy()
     {
         await _world.ReportAsync("a", "uploads");
-        await _world.DeployAsync(Spec("app", "uploads"), Spec("worker", "uploads"));
+        await _world.DeployAsync(Preferring("app", "uploads"), Preferring("worker", "uploads"));
         await _world.Services.RemoveAsync(_world.Service("worker").Id, Stop);
         await _world.SettleAsync();
         await _world.DrainAsync("a");
         await _world.ChangeNodeAsync("a", n => n.Spec.Availability = NodeSpec.Types.Availability.Active);
 
-        await _world.DeployAsync(Spec("worker", "uploads"));
+        await _world.DeployAsync(Preferring("worker", "uploads"));
 
         Assert.Matches("^(bb|cc)$", _world.NodesOf("app") + _world.NodesOf("worker"));
     }
@@ -103,7 +103,7 @@ public sealed class VolumeAffinityTests
     public async Task Prefer_FailsOverTogether_AndNamesWhatStaysBehind()
     {
         await _world.ReportAsync("a", "data");
-        await _world.DeployAsync(Spec("db", "data"), Spec("sidecar", "data"));
+        await _world.DeployAsync(Preferring("db", "data"), Preferring("sidecar", "data"));
         await _world.DrainAsync("a");
 
         Assert.Contains(_world.Warnings, w => w.StartsWith("db.1 leaves volume data behind on a", StringComparison.Ordinal));
@@ -117,18 +117,20 @@ public sealed class VolumeAffinityTests
     {
         await _world.ReportAsync("a", "data");
         await _world.ChangeNodeAsync("a", n => n.Status.State = NodeStatus.Types.State.Unknown);
-        await _world.DeployAsync(Spec("db", "data"));
+        await _world.DeployAsync(Preferring("db", "data"));
         Assert.Equal("-", _world.NodesOf("db"));
 
         await _world.ChangeNodeAsync("a", n => n.Status.State = NodeStatus.Types.State.Down);
         Assert.Matches("[bc]", _world.NodesOf("db"));
     }
 
-    [Fact]
-    public async Task Require_AsClusterDefault_WaitsUntilTheClaimIsReleased()
+    [Theory]
+    [InlineData(VolumeAffinity.Default)]
+    [InlineData(VolumeAffinity.Require)]
+    public async Task Require_AsClusterDefault_WaitsUntilTheClaimIsReleased(VolumeAffinity setting)
     {
         var cluster = _world.View.Cluster!.Clone();
-        cluster.Spec.VolumeAffinity = VolumeAffinity.Require;
+        cluster.Spec.VolumeAffinity = setting;
         _world.Commit(new StoreTransaction().Update(cluster));
         await _world.ReportAsync("b", "data");
         await _world.DeployAsync(Spec("db", "data"), Spec("cache", "tmp", 3, VolumeAffinity.None));
@@ -147,7 +149,7 @@ public sealed class VolumeAffinityTests
     {
         await _world.ReportAsync("a", "one", "two");
         await _world.ReportAsync("c", "one", "two");
-        await _world.DeployAsync(Spec("strict", "one", affinity: VolumeAffinity.Require), Spec("lax", "two"));
+        await _world.DeployAsync(Spec("strict", "one"), Preferring("lax", "two"));
 
         Assert.Contains("unclaimed copies on a, c; choose one", _world.Explain("strict"), StringComparison.Ordinal);
         Assert.StartsWith("volume two has unclaimed copies on a, c; lax.1 uses one", Assert.Single(_world.Warnings), StringComparison.Ordinal);
@@ -191,7 +193,7 @@ public sealed class VolumeAffinityTests
     public async Task StoppedReader_FollowsTheWriter_AfterAFailover()
     {
         await _world.ReportAsync("a", "data");
-        await _world.DeployAsync(Spec("db", "data"), Spec("dump", "data:ro"));
+        await _world.DeployAsync(Preferring("db", "data"), Preferring("dump", "data:ro"));
         await _world.UpdateAsync("dump", s => s.Replicated.Replicas = 0);
         await _world.UpdateAsync("db", s => s.Task.Placement.Constraints.Add("node.hostname==c"));
         Assert.StartsWith("db.1 leaves volume data behind on a", Assert.Single(_world.Warnings), StringComparison.Ordinal);

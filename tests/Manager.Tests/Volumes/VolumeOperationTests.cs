@@ -8,7 +8,7 @@ using Type = SwarmOrleans.Contracts.VolumeOperation.Types.Type;
 
 namespace SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
 
-/// <summary>Service db runs on node a with the volumes data and wal, and never restarts by itself.</summary>
+/// <summary>Service db prefers the volumes data and wal on node a, and never restarts by itself.</summary>
 public sealed class VolumeOperationTests : IAsyncLifetime
 {
     private readonly ClaimWorld _world = new();
@@ -19,7 +19,7 @@ public sealed class VolumeOperationTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var spec = Spec("db", "data wal");
+        var spec = Preferring("db", "data wal");
         spec.Task.Restart = new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.None };
         await _world.ReportAsync("a", "data", "wal");
         await _world.DeployAsync(spec);
