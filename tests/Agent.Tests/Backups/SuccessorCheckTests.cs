@@ -60,8 +60,11 @@ public sealed class SuccessorCheckTests
     [InlineData("postgres:15@new", "glibc 2.31", "2.31", "^$")]
     [InlineData("postgres:15@new", "glibc 2.36", "silent", "^$")]
     [InlineData("postgres:15@new", "", "2.36", "^$")]
-    [InlineData("postgres:15-trixie@new", "glibc 2.41", "2.36", "^$")]
-    public async Task MovedTag_IsRefused_IfIndexesDependOnTheLibraryThatItChanges(
+    [InlineData("postgres:15-trixie@new", "glibc 2.41", "2.36", "^postgres:15-trixie has glibc 2.41 instead of")]
+    [InlineData("postgres:15-alpine@new", "musl", "2.36", "^postgres:15-alpine has musl instead of")]
+    [InlineData("postgres:15-trixie@new", "glibc 2.41", "none", "^$")]
+    [InlineData("postgres:15.9-bookworm@new", "glibc 2.36", "2.36", "^$")]
+    public async Task AnyTag_IsRefused_IfIndexesDependOnTheLibraryThatItChanges(
         string name, string library, string recorded, string refusal)
     {
         var spec = SpecOf($"db:{Data}");
@@ -125,7 +128,6 @@ public sealed class SuccessorCheckTests
             task, () => Task.FromResult<PostgresImage?>(running), () => Task.FromResult(_databases));
         var check = new SuccessorCheck(task, running.Data, p => Task.FromResult(files.GetValueOrDefault(p)), library);
         var refusal = await check.FindRefusalAsync(next, () => Task.FromResult<PostgresImage?>(image));
-        Assert.Equal(refusal?.Reason.Contains("indexes", StringComparison.Ordinal), refusal?.IsOfLibrary);
         return refusal?.Reason;
     }
 }

@@ -10,6 +10,7 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
     private AsyncSignal? _changed;
     private Cause _cause;
     private Action? _exited;
+    private TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public ContainerObservation Now { get; private set; } = new("c", RunState.Created);
 
@@ -21,6 +22,9 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
     public string? Refusal { get; set; }
 
     public bool IsEngineDown { get; set; }
+
+    /// <summary>A stop lasts until it is cancelled.</summary>
+    public bool IgnoresStops { get; set; }
 
     public bool IsWithdrawn { get; private set; }
 
@@ -57,11 +61,13 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
         _cause = cause;
         _exited?.Invoke();
         Set(Now with { State = RunState.Exited, Pid = 0, ExitCode = code, FinishedAt = clock.GetUtcNow() });
+        _end.TrySetResult();
     }
 
     public void Start()
     {
         Starts++;
+        _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
         var health = HasHealthCheck ? HealthState.Unknown : HealthState.Healthy;
         var time = clock.GetUtcNow().AddTicks(Starts);
         Set(Now with { State = RunState.Running, Pid = Starts, ExitCode = 0, StartedAt = time, Health = health });
@@ -104,7 +110,9 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
     public Task StopAsync(TimeSpan? timeout, CancellationToken cancellationToken)
     {
         LastStopTimeout = timeout;
-        return ShutdownAsync(cancellationToken);
+        return IgnoresStops
+            ? new TaskCompletionSource().Task.OrCancelledAsync(cancellationToken)
+            : ShutdownAsync(cancellationToken);
     }
 
     public Task UnpauseAsync(CancellationToken cancellationToken)
@@ -135,7 +143,14 @@ internal sealed class FakeContainer(TimeProvider clock) : IExecutor, ITaskContro
     public Task<ContainerStatus?> GetStatusAsync(CancellationToken cancellationToken) =>
         Task.FromResult<ContainerStatus?>(new() { ContainerId = Now.Id, Pid = Now.Pid, ExitCode = Now.ExitCode });
 
-    public Task WaitAsync(CancellationToken cancellationToken) => throw new InvalidOperationException("not supervised");
+    public async Task WaitAsync(CancellationToken cancellationToken)
+    {
+        await _end.Task.OrCancelledAsync(cancellationToken);
+        if (Now.ExitCode != 0)
+        {
+            throw TaskException.OfExit(Now.ExitCode, "");
+        }
+    }
 
     public void Withdraw() => IsWithdrawn = true;
 

@@ -29,6 +29,17 @@ internal sealed class FakeGuardedEngine : IGuardedEngine, IGuardClient
 
     public AdmitTaskResponse Admission { get; } = new();
 
+    /// <summary>The sum of the data files; null if they cannot be read.</summary>
+    public ulong? DataHash { get; set; } = 0;
+
+    public int DataReads { get; private set; }
+
+    public Task<ulong?> HashDataAsync(SwarmTask task, DateTimeOffset? before, CancellationToken cancellationToken)
+    {
+        DataReads++;
+        return Task.FromResult(DataHash);
+    }
+
     public void CreateSource(string path) => MissingPaths.Remove(path);
 
     public Task<ObservedSource?> ObserveSourceAsync(string volume, CancellationToken cancellationToken) =>
