@@ -77,4 +77,16 @@ public enum InjectedBug
 
     /// <summary>A trial restores a base backup without its WAL.</summary>
     TryBaseAlone,
+
+    /// <summary>A deployment that leaves data behind passes without a label that names it.</summary>
+    ConsentToAll,
+
+    /// <summary>A task does not wait for the node with its data.</summary>
+    PreferData,
+
+    /// <summary>An agent reports every volume as unwritten.</summary>
+    OverlookWrites,
+
+    /// <summary>Bound directories get no lineage.</summary>
+    IgnoreLineages,
 }
