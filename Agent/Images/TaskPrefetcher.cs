@@ -15,6 +15,9 @@ internal sealed class TaskPrefetcher(Func<SwarmTask> task, IExecutor executor, T
     private volatile ImagePrefetch? _request;
     private Task _nextChange = Task.CompletedTask;
 
+    /// <summary>Runs before each answer.</summary>
+    public Func<CancellationToken, Task> BeforeAnswerAsync { get; set; } = _ => Task.CompletedTask;
+
     /// <summary>The request in the task's latest assignment.</summary>
     public void Request(ImagePrefetch? request)
     {
@@ -64,6 +67,7 @@ internal sealed class TaskPrefetcher(Func<SwarmTask> task, IExecutor executor, T
             {
                 await executor.PrefetchAsync(spec, cancellationToken);
                 var refusal = await executor.CheckSuccessorAsync(task(), spec, cancellationToken);
+                await BeforeAnswerAsync(cancellationToken);
                 return (refusal?.Reason ?? "", refusal);
             }
 #pragma warning disable CA1031 // No failure of a pull may end the running task.

@@ -224,6 +224,11 @@ internal sealed partial class TaskRunner
                 _controller = _executor.CreateController(task, _inputs.FilesOf(_task));
                 StartSavingLog(_controller);
                 _guard = Guard?.For(task);
+                if (_guard is not null)
+                {
+                    _prefetcher.BeforeAnswerAsync = _guard.ReportDirectoriesAsync;
+                }
+
                 var supervised = new SupervisedTask(task, () => Assigned, _controller, _guard, _writer);
                 _supervisor = new ContainerSupervisor(supervised, _time);
                 return true;

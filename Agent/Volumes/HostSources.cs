@@ -146,7 +146,9 @@ internal sealed class HostSources(string root, string mountTable, TimeProvider t
     {
         try
         {
-            return source.IsEmpty ? 0 : FileTrees.LastChangeOf(root + source.Path);
+            var path = root + source.Path;
+            var last = source.IsEmpty ? 0 : FileTrees.LastChangeOf(path, isIgnored: BuiltFiles.In(path));
+            return last == 0 && !source.IsEmpty ? DataMounts.OnlyBuiltFiles : last;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -14,11 +14,17 @@ internal static class AssignedPrefetch
         }
 
         var assigned = task.Clone();
-        if (view.Find<Service>(task.ServiceId)?.Spec.Task?.Container is { } container && container.Image == request.Image)
+        var next = view.Find<Service>(task.ServiceId)?.Spec.Task;
+        if (next?.Container is { } container && container.Image == request.Image)
         {
             var pull = task.Spec.Container?.Mounts.Count > 0 ? container.Clone() : new ContainerSpec();
             pull.Image = container.Image;
-            pull.PullPolicy = container.PullPolicy;
+
+            // A request that only asks for a check must not move the tag (VOL-33).
+            var isUnchanged = container.Image == task.Spec.Container?.Image
+                && next.ForceUpdate == task.Spec.ForceUpdate;
+            var keepsImage = isUnchanged && container.PullPolicy == ContainerSpec.Types.PullPolicy.Default;
+            pull.PullPolicy = keepsImage ? ContainerSpec.Types.PullPolicy.Missing : container.PullPolicy;
             pull.PullOptions = container.PullOptions;
             assigned.Prefetch.Pull = pull;
         }

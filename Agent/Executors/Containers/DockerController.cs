@@ -84,8 +84,8 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
         }
 
         // A later step may fail and be retried many times.
-        _image ??= await engine.Images.RunAsync(
-            await HeldImages.SpecToPullAsync(engine.Client, task, cancellationToken), task.Id, cancellationToken);
+        _image ??= await HeldImages.FindAsync(
+            engine.Client, task, spec => engine.Images.RunAsync(spec, task.Id, cancellationToken), cancellationToken);
         var pulled = task.Clone();
         pulled.Spec.Container.Image = _image;
         await ImageVolumeCheck.RequireAsync(engine.Client, pulled, cancellationToken);
@@ -102,6 +102,11 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
             {
                 var parameters = ContainerMapper.Map(await engine.ApiMounts.RedirectAsync(pulled), files, traits);
                 parameters.Env = [.. secrets, .. parameters.Env ?? []];
+                if (HeldImages.MarkOf(task) is { } mark)
+                {
+                    parameters.Labels![HeldImages.Label] = mark;
+                }
+
                 await engine.LogLimit.ApplyAsync(parameters, task.NodeId);
                 await UnwrittenVolumes.MarkAsync(
                     engine.Client, task, () => engine.Networks.CreateAsync(task, parameters, CreateContainerAsync));

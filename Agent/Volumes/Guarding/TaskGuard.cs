@@ -40,6 +40,16 @@ internal sealed class TaskGuard(StartGuard guard, IGuardedEngine engine, SwarmTa
         }
     }
 
+    /// <summary>Lets the managers see whether the directories of a running task are still at their paths.</summary>
+    /// <exception cref="TaskException">The engine or the manager does not answer.</exception>
+    public async Task ReportDirectoriesAsync(CancellationToken cancellationToken)
+    {
+        if (DataMounts.Of(task.Spec).Any(mount => LocalMounts.IsBind(mount.Source)))
+        {
+            await guard.CheckCopiesAsync(task, cancellationToken);
+        }
+    }
+
     /// <summary>Before a one-off task is READY: its session starts the container as soon as it is.</summary>
     public async Task BeforeSessionAsync(Action<GuardDecision> report, CancellationToken cancellationToken)
     {

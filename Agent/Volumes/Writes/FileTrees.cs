@@ -32,7 +32,8 @@ internal static class FileTrees
     /// </summary>
     /// <param name="path">A file or directory.</param>
     /// <param name="enough">The search ends at the first later time.</param>
-    public static long LastChangeOf(string path, long enough = long.MaxValue)
+    /// <param name="isIgnored">Leaves files out, by their relative path.</param>
+    public static long LastChangeOf(string path, long enough = long.MaxValue, Func<string, bool>? isIgnored = null)
     {
         if (!Directory.Exists(path))
         {
@@ -49,8 +50,13 @@ internal static class FileTrees
                 return long.MaxValue;
             }
 
+            if (entry.IsDirectory || isIgnored?.Invoke(entry.Path) == true)
+            {
+                continue;
+            }
+
             // A name that is not UTF-8 has no status here, and counts as a change.
-            last = entry.IsDirectory ? last : Math.Max(last, root.StatusOf(entry.Path)?.ChangedAt ?? long.MaxValue);
+            last = Math.Max(last, root.StatusOf(entry.Path)?.ChangedAt ?? long.MaxValue);
             if (last > enough)
             {
                 break;

@@ -71,7 +71,15 @@ internal sealed class FirstWrites(Action onWrite) : IDisposable
         // A new directory is no data, but may have files before its own watch begins.
         void OnChange(object sender, FileSystemEventArgs change)
         {
-            if (!Directory.Exists(change.FullPath))
+            var isInBoundDirectory = place.Name.StartsWith('/') && watcher.IncludeSubdirectories;
+            if (isInBoundDirectory && BuiltFiles.In(place.Path)(change.Name ?? ""))
+            {
+                return;
+            }
+
+            // A build writes its index.html last, so the next look decides about the files that may be a site's.
+            var mayBeBuilt = isInBoundDirectory && BuiltFiles.MayBeOfSite(change.Name ?? "");
+            if (!Directory.Exists(change.FullPath) && !mayBeBuilt)
             {
                 _written[place] = true;
             }

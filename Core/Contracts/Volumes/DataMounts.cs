@@ -5,6 +5,9 @@ namespace SwarmOrleans.Contracts;
 /// <summary>Which mounts of a spec are for data, whatever they contain at present (VOL-30). Pure.</summary>
 internal static class DataMounts
 {
+    /// <summary>The last change of a directory that has files, none of which is data.</summary>
+    public const long OnlyBuiltFiles = -1;
+
     private static readonly string[] ScratchRoots = ["/run/", "/var/run/", "/var/lock/", "/var/log/", "/dev/shm/"];
 
     private static readonly string[] ScratchNames =

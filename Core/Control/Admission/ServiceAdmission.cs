@@ -70,6 +70,7 @@ internal static class ServiceAdmission
         FailedRevisionRule.WarnOfDetour,
         FailedRevisionRule.WarnOfRelease,
         AttachmentRules.RequireKeptData,
+        RenamedDataRule.Apply,
         ServerVersionRule.Apply,
         DatabaseRules.RequireKeptData,
         DatabaseRules.RequireOneServerPerShare,

@@ -34,11 +34,12 @@ public static class ReleaseProblems
         var tasks = release.Services.Select(entry => view.Find<SwarmTask>(entry.FailedTaskId)).OfType<SwarmTask>();
         var isUpgrading = tasks.Any(task => SlowStarts.MayBeUpgrading(view.Find<Service>(task.ServiceId), task));
         var isLate = !isUpgrading && release.Services.Any(entry => IsLateOnData(view, release, entry));
-        var hasBrokenCheck = tasks.Any(SlowStarts.HasBrokenCheck);
+        var mayBecomeReady = !tasks.Any(
+            task => SlowStarts.HasBrokenCheck(task) || task.Lifecycle() is { ConsecutiveFailures: > 1 });
         var exception = KeptChanges.ClauseOf(release);
         Remedy[] remedies =
         [
-            Remedy.Manual("let the new task become ready, and deploy again").If(isUpgrading && !hasBrokenCheck),
+            Remedy.Manual("let the new task become ready, and deploy again").If(isUpgrading && mayBecomeReady),
             Remedy.Manual("deploy again, since the new task is ready now").If(isLate),
             GoBack(view, stack, release.Outcome != Outcome.RolledBack || exception.Length > 0, now),
             Remedy.Manual("deploy a fix"),

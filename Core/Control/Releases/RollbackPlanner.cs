@@ -10,7 +10,6 @@ using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Orchestration.Assessing;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Releases;
-using SwarmOrleans.Orchestration.Volumes;
 using SwarmOrleans.Store;
 using Action = SwarmOrleans.Contracts.StackChange.Types.Action;
 using Kind = SwarmOrleans.Contracts.Hold.Types.Kind;
@@ -30,6 +29,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
     private readonly List<StackChange> _changes = [];
     private readonly List<PlannedService> _services = [];
     private readonly List<Service> _removed = [];
+    private readonly Dictionary<string, string> _keptData = [];
 
     /// <exception cref="UseCaseException">A service cannot have its spec again.</exception>
     public StackPlan Plan()
@@ -225,7 +225,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
 
         KeyDirectories.Keep(stored.Spec, spec);
         ProjectSpecs.Restore(view, spec, stored);
-        KeptMounts.Apply(spec, stored.Spec, RemovedServices.DataOf(view, stored).Mounts);
+        _keptData[stored.Id] = AttachmentRules.Keep(spec, RemovedServices.DataOf(view, stored));
         UpdateOrders.Choose(spec);
         return spec;
     }
@@ -238,6 +238,7 @@ internal sealed class RollbackPlanner(StoreView view, Release target, ReleaseSpe
             Kind = "service",
             Name = NameOf((next ?? old)!),
             Id = id,
+            Note = _keptData.GetValueOrDefault(id) is { Length: > 0 } kept ? $"it {kept}" : "",
             OldSpec = SpecFacts.WithoutRegistryAuth(old),
             NewSpec = SpecFacts.WithoutRegistryAuth(next),
         };

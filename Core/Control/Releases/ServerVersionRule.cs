@@ -7,6 +7,7 @@ using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Releases;
 using SwarmOrleans.Orchestration.Volumes;
+using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Releases;
 
@@ -51,9 +52,7 @@ internal static class ServerVersionRule
         }
 
         var version = ServerVersions.SeriesOf(newer.ServerVersion);
-        var back = service.Stored is null
-            ? "mount another volume, and load a dump into it"
-            : ChangedData.DescribeRestore(service.Next, newer.Since.ToDateTimeOffset());
+        var back = WayBack(view, service, newer);
         throw UseCaseException.Precondition(
             $"service {service.Name}: version {version} has written the data in {names[0]}, which version "
             + $"{ServerVersions.SeriesOf(VersionOf(newer))} cannot read. Stay on {version}, or {back}. If you have "
@@ -72,5 +71,26 @@ internal static class ServerVersionRule
             var isSameProduct = isOfficial && image?.Repository == ImageReference.TryParse(other.Image)?.Repository;
             return isSameProduct ? ServerVersions.OfTag(image?.Tag ?? "", other.ServerVersion) : "";
         }
+    }
+
+    private static string WayBack(StoreView view, ProposedService service, DataWriter newer)
+    {
+        if (service.Stored is null)
+        {
+            return "mount another volume, and load a dump into it";
+        }
+
+        var upgrade = view.All<VolumeRestore>()
+            .Where(row => row.Plan?.Upgrade?.ServiceName == service.Name && RestoreFacts.HasSetAside(view, row))
+            .MaxBy(row => row.Progress.Sequence);
+        var image = service.Next.Spec.Task.Container.Image;
+        var release = view.ReleasesOf(ProblemObjects.StackOf(service.Next)).LastOrDefault(
+            earlier => view.Find<ReleaseSpecs>(earlier.Id)?.Services.Any(HasImage) == true);
+        return upgrade is null
+            ? ChangedData.DescribeRestore(service.Next, newer.Since.ToDateTimeOffset(), release?.Number ?? 0)
+            : $"undo the upgrade with \"swarmctl backup undo {RestoreFacts.Shorten(upgrade.Id)}\"";
+
+        bool HasImage(ReleasedSpec spec) =>
+            spec.ServiceId == service.Next.Id && spec.Spec.Task.Container?.Image == image;
     }
 }

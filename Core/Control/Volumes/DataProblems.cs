@@ -42,7 +42,7 @@ internal static class DataProblems
         {
             var isOnRemovedNode = view.Find<Node>(claim.NodeId) is null;
             var exists = isOnRemovedNode || view.LocalVolumes.Copy(claim.NodeId, volume) is { IsMissing: false };
-            if (!exists || view.Services.PerNode.Any(service => Mounts(service, claim)))
+            if (!exists || IsFormerScratch(view, claim) || view.Services.PerNode.Any(service => Mounts(service, claim)))
             {
                 continue;
             }
@@ -89,6 +89,20 @@ internal static class DataProblems
 
         bool RunsBeside(SwarmTask task) =>
             task.IsWanted() && !task.Status.WaitsForVolume && nodes.Contains(task.NodeId);
+    }
+
+    // A scratch path gets a new anonymous volume after each "down". The names differ only in their hashes.
+    private static bool IsFormerScratch(StoreView view, VolumeClaim claim)
+    {
+        if (view.FindByName<Service>(claim.Service) is not { Spec.Task.Container: { } container } service)
+        {
+            return false;
+        }
+
+        return container.Mounts
+            .Where(mount => AnonymousVolumes.IsAnonymous(mount) && DataMounts.IsScratch(mount.Target))
+            .Select(mount => LocalMounts.SourceOf(mount, MountFacts.SampleOf(service, claim.Slot), null))
+            .Any(name => claim.Volume.StartsWith(name[..(name.LastIndexOf('-') + 1)], StringComparison.Ordinal));
     }
 
     private static bool Mounts(Service? service, VolumeClaim claim) =>

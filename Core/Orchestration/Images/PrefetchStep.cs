@@ -26,7 +26,7 @@ internal sealed class PrefetchStep(Workspace work, UpdateConfig config)
 
             // The answer about a database holds for one spec only.
             var isOfOtherSpec = work.Progress.Update?.SpecVersion != work.SpecVersion
-                && DatabaseSuccessors.NeedsCheck(work, task);
+                && NeedsCheck(work, task);
             if (request.Image != work.Service.Spec.Task?.Container?.Image || !work.IsDirty(task) || isOfOtherSpec)
             {
                 work.Edit(task).Prefetch = null;
@@ -67,6 +67,9 @@ internal sealed class PrefetchStep(Workspace work, UpdateConfig config)
             : default;
     }
 
+    private static bool NeedsCheck(Workspace work, SwarmTask task) =>
+        DatabaseSuccessors.NeedsCheck(work, task) || LostDataWaits.NeedsCheck(work, task);
+
     private static bool IsRunning(SwarmTask task) => task.IsWanted() && task.Observed() == TaskState.Running;
 
     private string DescribeNoNode() => work.Nodes.FirstOrDefault(node => !TaskFacts.IsInvalid(node) && Fit.MatchesPlacement(node)) is { } node
@@ -85,11 +88,10 @@ internal sealed class PrefetchStep(Workspace work, UpdateConfig config)
             return null;
         }
 
-        // A task with data does not pull a tag again by itself (VOL-33).
-        var pullsFirst = (config.Order != UpdateConfig.Types.UpdateOrder.StartFirst || DataMounts.Of(Next).Any())
+        var pullsFirst = config.Order != UpdateConfig.Types.UpdateOrder.StartFirst
             && Next.Container.PullPolicy != ContainerSpec.Types.PullPolicy.Never
             && MayChangeImage(task);
-        return pullsFirst || DatabaseSuccessors.NeedsCheck(work, task) ? task : null;
+        return pullsFirst || NeedsCheck(work, task) ? task : null;
     }
 
     private Prefetch Follow(SwarmTask task, Node node)
@@ -115,6 +117,10 @@ internal sealed class PrefetchStep(Workspace work, UpdateConfig config)
         else if (task.Status.RefusesSuccessor)
         {
             return new Prefetch(PrefetchState.Refused, task.Id, Error: error);
+        }
+        else if (LostDataWaits.RefusalOf(work, task) is { } refusal)
+        {
+            return new Prefetch(PrefetchState.Refused, task.Id, Error: refusal);
         }
 
         // A forced update is also how users rebalance, so its tasks prefer no node.

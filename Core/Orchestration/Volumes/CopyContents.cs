@@ -24,7 +24,9 @@ internal static class CopyContents
         }
 
         // Most single files are settings that lack ":ro".
-        return source.IsFile ? copy.ExpectedSource?.IsWritten != false : !source.IsEmpty;
+        return source.IsFile
+            ? copy.ExpectedSource?.IsWritten != false
+            : !source.IsEmpty && source.LastChange != DataMounts.OnlyBuiltFiles;
     }
 
     /// <summary>Whether a task's first write to the copy is still to come.</summary>

@@ -40,6 +40,20 @@ internal static class DataWriterStep
         }
     }
 
+    /// <summary>Where others write too, a change is not blamed on a program that the shell could not run.</summary>
+    public static bool HasChangedData(Workspace work, SwarmTask task)
+    {
+        var status = task.Lifecycle()?.LastExit?.Code ?? task.Status?.Container?.ExitCode;
+        return task.Status?.DataCheck?.Verdict == Verdict.Changed && !(status is 126 or 127 && SharesData(work, task));
+    }
+
+    /// <summary>Whether another slot writes to one of the task's volumes on its node.</summary>
+    public static bool SharesData(Workspace work, SwarmTask task) => DataMounts.Of(task.Spec)
+        .SelectMany(mount => work.VolumeRows(LocalMounts.SourceOf(mount, task, null)))
+        .OfType<VolumeClaim>()
+        .Where(claim => claim.NodeId == task.NodeId && claim.Role == VolumeClaim.Types.Role.Writer)
+        .Any(claim => claim.Slot != task.Slot || claim.Service != task.ServiceAnnotations.Name);
+
     private static bool IsTelling(SwarmTask task) =>
         task.Spec.Container is not null && (Serves(task) || task.Status?.DataCheck?.Verdict > Verdict.Unknown);
 
@@ -49,7 +63,7 @@ internal static class DataWriterStep
     {
         writer.ServerVersion = task.Status.ServerVersion;
         var verdict = task.Status.DataCheck?.Verdict;
-        var hasWritten = verdict == Verdict.Changed || (Serves(task) && writer.ServerVersion.Length > 0);
+        var hasWritten = HasChangedData(work, task) || (Serves(task) && writer.ServerVersion.Length > 0);
         if (hasWritten && writer.Since is null)
         {
             writer.TaskId = task.Id;

@@ -1,5 +1,7 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Databases;
 using SwarmOrleans.Control.Volumes;
+using SwarmOrleans.Orchestration.Volumes;
 using SwarmOrleans.Store;
 using PullPolicy = SwarmOrleans.Contracts.ContainerSpec.Types.PullPolicy;
 
@@ -23,7 +25,10 @@ internal static class HeldTags
             var former = names.Select(name => RemovedServices.DataOf(view, request.Name, name)).ToList();
             var pins = former.ConvertAll(data => PinnedIn(data?.Service, users.Key));
             var haveData = users.Zip(former, (spec, data) => (data?.Mounts ?? DataMounts.Of(spec.Task)).Any());
-            if (haveData.All(hasData => hasData) && pins.Find(pin => pin is not null) is { } shared)
+
+            // A dump or an init script often has the image of its database, and must not upgrade it.
+            var holds = haveData.All(hasData => hasData) || former.Exists(data => IsDatabase(view, data));
+            if (holds && pins.Find(pin => pin is not null) is { } shared)
             {
                 foreach (var (spec, own) in users.Zip(pins))
                 {
@@ -42,7 +47,8 @@ internal static class HeldTags
         var command = spec.Task.Project is { } project
             ? $"compose up --pull always {project.Service}"
             : "stack deploy --resolve-image always";
-        return $"it has data, so it keeps its image although the tag {tag} has moved; \"{command}\" updates it";
+        var cause = spec.Task.Container.Mounts.Count > 0 ? "it has data" : "it or its database has data";
+        return $"{cause}, so it keeps its image although the tag {tag} has moved; \"{command}\" updates it";
     }
 
     private static bool MayHold(StoreView view, DeployStackRequest request, IGrouping<string, ServiceSpec> users) =>
@@ -51,6 +57,18 @@ internal static class HeldTags
         && !PulledTags.Has(view, request, users.Key)
         && users.All(spec => spec.Task.Container.PullPolicy is PullPolicy.Default or PullPolicy.Missing)
         && ImagePins.MeantBy(view, users.First().Task.Container) is null;
+
+    private static bool IsDatabase(StoreView view, ServiceData? data)
+    {
+        if (data is null || !data.Mounts.Any())
+        {
+            return false;
+        }
+
+        var writers = view.Find<ServiceProgress>(data.Service.Id)?.DataWriters ?? [];
+        return DatabaseSpecs.KindOf(data.Service.Spec.Task.Container) is not null
+            || writers.Any(writer => writer.ServerVersion.Length > 0);
+    }
 
     private static TaskSpec? PinnedIn(Service? service, string tag) =>
         service?.Spec.Task.Container?.Image.StartsWith($"{tag}@", StringComparison.Ordinal) == true

@@ -22,11 +22,24 @@ internal static class AttachmentRules
     {
         foreach (var service in proposal.Written.Where(_ => proposal.Intent == ChangeIntent.Rollback))
         {
-            if (DataOf(proposal, service) is { } data)
+            var data = DataOf(proposal, service);
+            if (data is not null && Keep(service.Next.Spec, data) is [_, ..] kept)
             {
-                KeptMounts.Apply(service.Next.Spec, data.Service.Spec, data.Mounts);
+                admitted.Warnings.Add($"service {service.Name} {kept}");
             }
         }
+    }
+
+    /// <summary>Changes the spec that a rollback restores, and says what it keeps; empty for nothing.</summary>
+    /// <exception cref="UseCaseException">The earlier version would not use the present data.</exception>
+    public static string Keep(ServiceSpec earlier, ServiceData data)
+    {
+        if (KeptMounts.ObstacleOf(earlier, data.Service.Spec, data.Mounts) is { } obstacle)
+        {
+            throw UseCaseException.Precondition(obstacle);
+        }
+
+        return KeptMounts.Apply(earlier, data.Service.Spec, data.Mounts);
     }
 
     public static void RequireKeptData(Proposal proposal, Admitted admitted)

@@ -132,7 +132,9 @@ internal sealed class DataChanges(ServiceData data, ContainerSpec next)
         var successor = DatabaseSpecs.HolderOf(next.Mounts, path);
         var isAlike = successor?.Source == holder.Source && TitleOf(successor) == TitleOf(holder);
         var to = isAlike ? "another directory of it" : TitleOf(successor);
-        return $"{path} would change from {TitleOf(holder)} to {to}";
+        var moved = next.Mounts.FirstOrDefault(mount => mount.Source == holder.Source && mount.Target != holder.Target);
+        var hint = moved is null ? "" : $" (the files would be at {moved.Target}, where the program must find them)";
+        return $"{path} would change from {TitleOf(holder)} to {to}{hint}";
     }
 
     private string HowToKeep(Mount holder, string path)

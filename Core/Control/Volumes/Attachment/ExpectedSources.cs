@@ -30,7 +30,10 @@ internal static class ExpectedSources
             expected.BootId = source.BootId;
             expected.IsFile = source.IsFile;
             expected.HasFiles |= !source.IsEmpty;
-            expected.IsWritten |= source.LastChange > expected.LastChange || source.LastChange == long.MaxValue;
+            var hasChanged = source.LastChange > Math.Max(0, expected.LastChange) || source.LastChange == long.MaxValue;
+
+            // What has looked like data during a build may turn out to be a part of the site.
+            expected.IsWritten = (expected.IsWritten || hasChanged) && source.LastChange != DataMounts.OnlyBuiltFiles;
         }
     }
 
@@ -100,7 +103,7 @@ internal static class ExpectedSources
     /// <summary>The remedy that restores a volume or directory from its last backup.</summary>
     public static string RestoreOf(string volume, string node) =>
         $"restore its backup with \"swarmctl volume restore {CommandWords.Quote(volume)} --from-backup latest "
-        + $"--node {node} --force\"";
+        + $"--node {node} --force\" if it has one";
 
     /// <summary>The admission rule. A service outside a stack is not remembered.</summary>
     public static void ForgetRemoved(Proposal proposal, Admitted admitted)

@@ -64,7 +64,7 @@ internal static class CopySources
         }
 
         // Each write would change the row.
-        var lasting = new ObservedSource(source) { LastChange = 0 };
+        var lasting = new ObservedSource(source) { LastChange = Math.Min(0, source.LastChange) };
         copy.CreatesSource &= lasting.Equals(copy.Source);
         copy.Source = lasting;
         ExpectedSources.Observe(copy, source);

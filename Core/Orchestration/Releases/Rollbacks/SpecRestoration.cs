@@ -22,7 +22,13 @@ internal static class SpecRestoration
 
         var spec = RouteProtection.KeepIn(target.Spec, work.Service.Spec).Clone();
         var data = ServiceData.Of(work);
-        KeptMounts.Apply(spec, work.Service.Spec, Ran(work) ? data.Candidates.Where(data.HasWritten) : []);
+        var written = Ran(work) ? data.Candidates.Where(data.HasWritten).ToList() : [];
+        if (KeptMounts.ObstacleOf(spec, work.Service.Spec, written) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        KeptMounts.Apply(spec, work.Service.Spec, written);
         foreach (var route in spec.Routes.ToList())
         {
             if (work.FindRouteConflict(new ServiceSpec { Routes = { route } }) is { } conflict)
