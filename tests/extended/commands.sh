@@ -139,8 +139,9 @@ upgrade() {
 }
 earlier_tests() {
   local run=(tests/earlier-tests.sh "$last_release" "$bin"/EndToEnd.Tests/release/EndToEnd.Tests -failSkips)
-  # The excluded test expects its own release's version number.
-  "${run[@]}" -trait- Tier=Extended -class- '*.FootprintTests' -method- '*.Node_SaysWhatItLacks_*' || return
+  # One excluded test expects its own release's version number, and the other a warning that has been deleted.
+  "${run[@]}" -trait- Tier=Extended -class- '*.FootprintTests' -method- '*.Node_SaysWhatItLacks_*' \
+    -method- '*.Rollback_LeavesAStoppedService_AndUpNamesAReplacedDirectory' || return
   # It looks for loaded assemblies, which the package's native program lacks.
   PROGRAMS='' TEST_SWARMD='' "${run[@]}" -class '*.FootprintTests'
 }

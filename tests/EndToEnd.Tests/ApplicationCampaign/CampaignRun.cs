@@ -247,7 +247,7 @@ internal sealed class CampaignRun : IDisposable
                 await _machines.TryEmptyAsync(target);
                 return false;
             case CommandKind.LoseAgent:
-                await LoseAgentAsync(target);
+                await new LostAgent(_lab, target, _operator, _machines, _site, _history).RunAsync();
                 return false;
             case CommandKind.LoseQuorum:
                 await new LostQuorum(_lab, target, _operator, _history).RunAsync();
@@ -255,16 +255,6 @@ internal sealed class CampaignRun : IDisposable
             default:
                 return false;
         }
-    }
-
-    private async Task LoseAgentAsync(Host host)
-    {
-        Array.ForEach(_stores, store => store.Site.Avoided = host);
-        _writers.Abandoned = host;
-        await new LostAgent(_lab, host, _operator, _site, _history).RunAsync();
-        await _machines.LoseAsync(host);
-        Array.ForEach(_stores, store => store.Site.Avoided = null);
-        _writers.Abandoned = null;
     }
 
     private async Task<bool> OrderFromOneOffTaskAsync()

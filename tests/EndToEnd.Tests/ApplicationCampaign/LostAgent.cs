@@ -5,10 +5,11 @@ using SwarmOrleans.Lab.Hosts;
 namespace SwarmOrleans.Tests.EndToEnd.ApplicationCampaign;
 
 /// <summary>
-/// Stops only swarmd on the database's host, and restores the data elsewhere while the old server runs on. Clients on
-/// the other hosts must reach the old server until the restore, and never once the new one has started.
+/// Stops only swarmd on the database's host. Clients on the other hosts must still reach that server, and its data is
+/// restored elsewhere only once its machine is off.
 /// </summary>
-internal sealed class LostAgent(TestLab lab, Host host, Operator @operator, Site site, History history)
+internal sealed class LostAgent(
+    TestLab lab, Host host, Operator @operator, Machines machines, Site site, History history)
 {
     private const string Witness = "witness";
 
@@ -42,21 +43,20 @@ internal sealed class LostAgent(TestLab lab, Host host, Operator @operator, Site
         await ExpectAnswersAsync("the database keeps its traffic", Kinds, answer => answer.Time > settled);
         await history.ExpectAsync("the site stays up", async () => await site.WriteAsync(lab.Swarm.Contact) > 0);
 
-        await @operator.RunAsync($"backup restore --lost-node {host}");
-        if (!@operator.Transcript[^1].Output.Contains("power it off", StringComparison.Ordinal))
+        var restore = $"backup restore --lost-node {host}";
+        if (await @operator.RunAsync(restore)
+            || !@operator.Transcript[^1].Output.Contains("power it off", StringComparison.Ordinal))
         {
-            history.Violation($"the restore has not warned that {host} still answers");
+            history.Violation($"the restore was not refused while {host} still answers");
         }
 
-        var restored = Now;
-        if (await ExpectAnswersAsync("the new database is reached", ["name"], a => a.Time > restored + 5 && IsNew(a)))
-        {
-            await CheckOrderAsync(IsNew);
-        }
+        var refused = Now;
+        await ExpectAnswersAsync("the old database serves on", Kinds, a => a.Time > refused && a.ServerStart < settled);
 
+        await machines.LoseAsync(host);
+        await @operator.RunAsync(restore);
+        await ExpectAnswersAsync("the new database is reached", ["name"], answer => answer.ServerStart > settled);
         await lab.Swarm.CtlAsync("service", "rm", Witness);
-
-        bool IsNew(Answer answer) => answer.ServerStart > settled;
     }
 
     private static async Task<List<Answer>> ReadAsync(Host client)
@@ -67,7 +67,7 @@ internal sealed class LostAgent(TestLab lab, Host host, Operator @operator, Site
             var logs = await client.Engine.TryDockerAsync("logs", container);
             foreach (var fields in logs.StandardOutput.Lines().Select(line => line.Split('|')))
             {
-                answers.Add(new Answer(client, fields[0], Parse(fields[1]), Parse(fields[2])));
+                answers.Add(new Answer(fields[0], Parse(fields[1]), Parse(fields[2])));
             }
         }
 
@@ -82,17 +82,5 @@ internal sealed class LostAgent(TestLab lab, Host host, Operator @operator, Site
         history.ExpectAsync(what, async () => (await ReadAllAsync()).All(
             answers => !kinds.Except(answers.Where(counts).Select(answer => answer.Kind)).Any()));
 
-    private async Task CheckOrderAsync(Func<Answer, bool> isNew)
-    {
-        var answers = (await ReadAllAsync()).SelectMany(each => each).ToLookup(isNew);
-        var last = answers[false].MaxBy(answer => answer.Time)!;
-        var gap = answers[true].Min(answer => answer.ServerStart) - last.Time;
-        history.Note($"the last of the old database's {answers[false].Count()} answers was {gap:F1} s before the new");
-        if (gap <= 0)
-        {
-            history.Violation($"a client on {last.Client} reached the old database by {last.Kind} after the new one");
-        }
-    }
-
-    private sealed record Answer(Host Client, string Kind, double ServerStart, double Time);
+    private sealed record Answer(string Kind, double ServerStart, double Time);
 }

@@ -17,9 +17,6 @@ internal sealed class Site(TestLab lab, string domain, Ledger ledger, History hi
     /// <summary>The time since the last write that was acknowledged, through any host.</summary>
     public TimeSpan Downtime => TimeProvider.System.GetElapsedTime(Interlocked.Read(ref _acknowledgedAt));
 
-    /// <summary>The regular clients do not use this host's proxy.</summary>
-    public Host? Avoided { get; set; }
-
     public long NextOrder() => Interlocked.Increment(ref _lastOrder);
 
     /// <summary>Stores a new order through one host's proxy, and returns the release that answered.</summary>
@@ -53,10 +50,7 @@ internal sealed class Site(TestLab lab, string domain, Ledger ledger, History hi
             try
             {
                 await Task.Delay(WritePause, cancellationToken);
-                if (proxy != Avoided)
-                {
-                    await WriteAsync(proxy, cancellationToken);
-                }
+                await WriteAsync(proxy, cancellationToken);
             }
             catch (Exception e) when (e is LabException or HttpRequestException or OperationCanceledException)
             {

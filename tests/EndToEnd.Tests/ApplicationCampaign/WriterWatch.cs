@@ -7,9 +7,6 @@ internal sealed class WriterWatch(TestLab lab, History history)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>A host whose copy of the volume the operator has given up.</summary>
-    public Host? Abandoned { get; set; }
-
     /// <summary>The host of the only writer.</summary>
     /// <exception cref="LabException">There is none, or more than one.</exception>
     public Host FindDatabase()
@@ -45,7 +42,7 @@ internal sealed class WriterWatch(TestLab lab, History history)
         }
     }
 
-    private List<Writer> FindAll() => [.. lab.Hosts.Where(host => host != Abandoned).SelectMany(FindOn)];
+    private List<Writer> FindAll() => [.. lab.Hosts.SelectMany(FindOn)];
 
     private static List<Writer> FindOn(Host host)
     {

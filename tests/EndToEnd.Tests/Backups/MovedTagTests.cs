@@ -8,7 +8,7 @@ namespace SwarmOrleans.Tests.EndToEnd;
 public sealed class MovedTagTests : BackupLabTest
 {
     private const string Up = "cd shop; swarmctl compose up";
-    private const string Warning = @"glibc 2\.41 instead of glibc 2\.36(?s:.*)15-bookworm";
+    private const string Refusal = @"glibc 2\.41 instead of glibc 2\.36(?s:.*)15-bookworm";
     private const string Found = "set enable_seqscan = off; "
         + "select count(*) from generate_series(1, 2000) n where (select true from names where name = word(n))";
 
@@ -17,7 +17,7 @@ public sealed class MovedTagTests : BackupLabTest
     private Host Node => Hosts[0];
 
     [Fact]
-    public async Task Up_KeepsTheServer_UntilItIsStopped_AndTheRemedyRepairsTheIndexes()
+    public async Task Up_FailsAndKeepsTheServer_UntilItIsStopped_AndTheRemedyRepairsTheIndexes()
     {
         Assert.SkipUnless(Directory.Exists(Trixie), "needs the C library of the check postgres-upgrade");
         var image = DatabaseImages.Postgres with { Programs = [.. DatabaseImages.Postgres.Programs, "getconf"] };
@@ -50,14 +50,14 @@ public sealed class MovedTagTests : BackupLabTest
             mkdir -p root/lib; cp -r {Trixie}/usr/lib/*-linux-gnu root/lib; cp -rL {Trixie}/lib64 root
             rm -r root/usr/lib/locale/*; localedef -i en_US -f UTF-8 root/usr/lib/locale/en_US.utf8
             """);
-        Assert.Matches(Warning, await RunAsync(Node, $"{Up} 2>&1"));
+        Assert.Matches(Refusal, await FailsAsync(Node, Up));
+        await RunAsync(Node, "sed -i 's/LANG:/CHANGED: yes, LANG:/' shop/compose.yaml");
+        Assert.Matches(Refusal, await FailsAsync(Node, Up));
         Assert.Equal(server, await Node.Engine.ContainersAsync("shop_db"));
-        await RunAsync(Node, "swarmctl status; sed -i 's/LANG:/CHANGED: yes, LANG:/' shop/compose.yaml");
-        Assert.Matches(Warning, await RunAsync(Node, $"{Up} 2>&1"));
-        await Node.InsideAsync("shop_db", "test -n \"$CHANGED\"");
         Assert.Equal("2000\n", await SqlAsync(Found));
 
         await RunAsync(Node, $"swarmctl service stop shop_db; {Up}");
+        await Node.InsideAsync("shop_db", "test -n \"$CHANGED\"");
         Assert.NotEqual("2000\n", await SqlAsync(Found));
         await Node.UntilPrintsAsync("swarmctl status", "collation version 2.36");
         await FailsAsync(Node, "swarmctl status");

@@ -41,7 +41,7 @@ public sealed class RestoreCompanyTests : BackupLabTest
         await CtlAsync("node pause h0");
         await DeployAsync(Shop);
         await CtlAsync(
-            "service create --name wiki --image tiny --volume-affinity require --detach=false "
+            "service create --name wiki --image tiny --detach=false "
             + $"--mount type=bind,src={await Hosts[1].ShellAsync("mkdir wiki; printf $PWD/wiki")},dst=/data "
             + "--label swarmorleans.backup=/data=pause");
         await CtlAsync("node activate h0");
@@ -74,8 +74,17 @@ public sealed class RestoreCompanyTests : BackupLabTest
 
     private async Task MoveDirectoryAsync()
     {
+        const string Consent = "swarmorleans.leave-data=/var/lib/home/blog/uploads";
         var earlier = BackupNames.ShortId((await LastGoodAsync("/var/lib/home/blog/uploads")).Snapshot);
-        await RunAsync(Hosts[0], $"mv blog moved; cd moved; echo 2 > uploads/rows; {Up} --relocate-mounts");
+        await RunAsync(Hosts[0], "mv blog moved; echo 2 > moved/uploads/rows");
+        Assert.Contains(Consent, await FailsAsync(Hosts[0], $"cd moved; {Up} --relocate-mounts"));
+        await Hosts[0].WriteAsync("moved/compose.override.yaml", $"""
+            services:
+              app:
+                deploy:
+                  labels: [{Consent}]
+            """);
+        await RunAsync(Hosts[0], $"cd moved; {Up} --relocate-mounts");
         await CtlAsync("backup run $PWD/moved/uploads");
 
         await CtlAsync($"backup restore blog --force --backup {earlier}");

@@ -17,7 +17,7 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
     private readonly Site _compose = new(lab.Client, "docker-compose", scenario.Project);
     private readonly Site _swarm = new(lab.Hosts[0], "swarmctl compose", scenario.Project);
     private readonly HashSet<string> _exited = [];
-    private readonly HashSet<string> _scaledAway = [];
+    private readonly HashSet<string> _removed = [];
     private readonly List<string> _log = [];
     private readonly Dictionary<string, Stopwatch> _sinceCrash = [];
     private List<Container> _running = [];
@@ -142,14 +142,13 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
         var results = await Task.WhenAll(
             _compose.ComposeAsync(command.Line), _swarm.ComposeAsync(command.Line, RecoverySeconds));
         var left = (await _compose.ContainersAsync()).Select(container => container.Replica);
-        var removed = before.Select(container => container.Replica).Except(left);
-        if (command.IsRemoval)
+        if (command.DeletesVolumes)
         {
-            _scaledAway.ExceptWith(removed);
+            _removed.Clear();
         }
         else
         {
-            _scaledAway.UnionWith(removed);
+            _removed.UnionWith(before.Select(container => container.Replica).Except(left));
         }
 
         var expected = results[0];
@@ -252,7 +251,7 @@ internal sealed class Comparison(TestLab lab, Scenario scenario)
                 fact, expected.GetValueOrDefault(fact, Fact.Absent), actual.GetValueOrDefault(fact, Fact.Absent))
             {
                 HasExited = _exited.Contains(fact.Subject),
-                WasScaledAway = _scaledAway.Contains(fact.Subject),
+                WasRemoved = _removed.Contains(fact.Subject),
             };
             if (mismatch.Compose == mismatch.Swarm)
             {

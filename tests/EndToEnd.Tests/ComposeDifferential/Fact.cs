@@ -43,8 +43,8 @@ internal sealed record Mismatch(Fact Fact, string Compose, string Swarm)
     /// <summary>The subject is a replica that has crashed, and was left down by its restart policy.</summary>
     public bool HasExited { get; init; }
 
-    /// <summary>The subject is a replica that was removed by scaling its service down.</summary>
-    public bool WasScaledAway { get; init; }
+    /// <summary>The subject is a replica that was scaled away, or removed without its volumes.</summary>
+    public bool WasRemoved { get; init; }
 
     public override string ToString() =>
         $"{Fact.Aspect} of {Fact.Subject}: \"{Compose}\" with Compose, \"{Swarm}\" with swarmctl";

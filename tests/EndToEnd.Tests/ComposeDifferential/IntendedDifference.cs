@@ -51,7 +51,7 @@ internal sealed record IntendedDifference(string Text, Func<Mismatch, bool> Expl
 
     private static bool AreVolumesReturned(Mismatch mismatch)
     {
-        if (mismatch is not { Fact.Aspect: Aspect.Volumes, WasScaledAway: true })
+        if (mismatch is not { Fact.Aspect: Aspect.Volumes, WasRemoved: true })
         {
             return false;
         }

@@ -14,7 +14,7 @@ internal abstract record Step
         /// <summary>Its output counts.</summary>
         public bool IsQuery => Line.StartsWith("port ", StringComparison.Ordinal);
 
-        public bool IsRemoval => Line.Split(' ')[0] is "down" or "rm";
+        public bool DeletesVolumes => Line == "down -v";
 
         /// <summary>The number that the command may scale a service to; null if it scales none.</summary>
         public int? ReplicasOf(Server server)

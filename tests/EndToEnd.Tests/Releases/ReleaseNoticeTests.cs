@@ -23,8 +23,10 @@ public sealed class ReleaseNoticeTests(SharedLab shared) : SharedLabTest(shared)
 
         var output = await RunAsync("rmdir www; mkdir www; VERSION=1 swarmctl compose up --no-push-local web");
         Assert.Matches("www was deleted, moved or replaced, and memos_web still has", output);
-        output = await RunAsync("VERSION=3 swarmctl compose up --no-push-local web");
-        Assert.Matches("www was deleted, moved or replaced while memos_web was running", output);
+
+        // The former directory had no data, so nothing holds the next task.
+        await RunAsync("echo new > www/page; VERSION=3 swarmctl compose up --no-push-local web");
+        Assert.Equal("new\n", await Hosts[0].InsideAsync("memos_web", "cat /www/page"));
         await RunAsync("swarmctl compose down");
     }
 

@@ -5,13 +5,21 @@ namespace SwarmOrleans.Tests.EndToEnd;
 /// <summary>The manual's walkthrough on containers: scaling, a rolling update, and a drain.</summary>
 public sealed class RollingUpdateTests(SharedLab shared) : SharedLabTest(shared)
 {
+    // Like Redis, it writes to its VOLUME. That must neither refuse the update nor hold a task on the drained node.
+    private const string Image = """
+        FROM tiny
+        VOLUME /data
+        CMD hostname > /data/dump.rdb && exec serve
+        """;
+
     [Fact]
     public async Task Service_IsSpread_UpdatedInBatches_AndLeavesADrainedNode()
     {
         await StartAsync();
         foreach (var host in Hosts)
         {
-            await host.ShellAsync("docker tag tiny redis:3.0.5; docker tag tiny redis:3.0.6");
+            await host.WriteAsync("redis/Dockerfile", Image);
+            await host.ShellAsync("docker build -q -t redis:3.0.5 -t redis:3.0.6 redis");
         }
 
         await CtlAsync("service create --name redis --image redis:3.0.5");

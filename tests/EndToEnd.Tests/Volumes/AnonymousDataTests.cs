@@ -18,18 +18,24 @@ public sealed class AnonymousDataTests : BackupLabTest
         """;
 
     [Fact]
-    public async Task Uploads_AreWarnedOf_RestoredAfterDown_AndKeptByThePrintedLines()
+    public async Task Uploads_AreWaitedFor_RestoredAfterDownV_AndKeptByThePrintedName()
     {
         await StartAsync(new LabOptions { Hosts = 2 }, "restic");
-        await Hosts[0].ShellAsync("docker commit -c 'VOLUME /uploads /tmp' $(docker create tiny) blog");
+        const string Commit = "docker commit -c 'VOLUME /uploads /tmp' $(docker create tiny) blog";
+        await Task.WhenAll(Hosts.Select(host => host.ShellAsync(Commit)));
         await CtlAsync("node pause h1");
-        await Swarm.Contact.WriteAsync("shop/compose.yaml", Project);
-        Assert.Contains("anonymous volume at /uploads behind", await RunAsync(Swarm.Contact, Up));
+        await DeployAsync(Project);
         await InTaskAsync("cp /etc/hosts /uploads/photo");
         Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
         await EnableAsync();
         await UntilIdleAsync();
         var before = DateTime.UtcNow;
+
+        await RunAsync(Swarm.Contact, "swarmctl node activate h1; swarmctl node drain h0");
+        await Swarm.Contact.UntilPrintsAsync("swarmctl service explain shop_web", @"volume move shop_web\.1\.uploads");
+        Assert.Empty(await Hosts[1].Engine.ContainersAsync("shop_web"));
+        await RunAsync(Swarm.Contact, "swarmctl node pause h1; swarmctl node activate h0");
+        await Swarm.UntilRunningAsync("shop_web");
 
         await RunAsync(Swarm.Contact, "cd shop; swarmctl compose down -v");
         await RunAsync(Swarm.Contact, Up);
@@ -43,9 +49,10 @@ public sealed class AnonymousDataTests : BackupLabTest
         await CtlAsync("backup run");
         Assert.DoesNotContain("earlier", await CtlAsync("backup restore shop --dry-run"));
 
-        var lines = Regex.Match(await CtlAsync("status || true"), "the service \"(.*)\", and the file \"(.*)\"").Groups;
-        await Swarm.Contact.WriteAsync("shop/compose.yaml", $"{Project}\n    {lines[1]}\n{lines[2]}\n");
-        Assert.DoesNotContain("anonymous volume", await RunAsync(Swarm.Contact, Up));
+        var named = $"{Project}\n    volumes: [\"uploads:/uploads\"]\nvolumes:\n  uploads:\n";
+        await Swarm.Contact.WriteAsync("shop/compose.yaml", named);
+        var name = Assert.Single(Regex.Matches(await FailsAsync(Swarm.Contact, Up), "\"(name: .+?)\"")).Groups[1];
+        await DeployAsync($"{named}    {name}\n");
         Assert.Equal("photo\n", await InTaskAsync("ls /uploads"));
     }
 

@@ -11,7 +11,7 @@ public sealed class VolumeAffinityTests(SharedLab shared) : SharedLabTest(shared
         await Hosts[2].Engine.DockerAsync("run", "--rm", "-v", "orders:/var/lib/postgresql/data", "postgres", "true");
         await Client.UntilPrintsAsync("swarmctl volume ls --local", "orders +h2");
         await CtlAsync(
-            "service create --name orders --image postgres --volume-affinity require " +
+            "service create --name orders --image postgres " +
             "--mount type=volume,src=orders,dst=/var/lib/postgresql/data");
         Assert.Equal(Hosts[2], await Swarm.HostOfAsync((await Swarm.UntilRunningAsync("orders")).Single()));
         await Client.UntilPrintsAsync("swarmctl exec orders -- psql -c 'create table t as select 4711'", "SELECT 1");

@@ -56,12 +56,12 @@ public sealed class VolumeKindTests : BackupLabTest
         ("release without the disk", () => ShellAsync($"{Release} -d"), "1 1 waits waits"),
         ("the disk returns", MountAsync, "1 1 2 1"),
         ("prune and undo", PruneAndUndoAsync, "2 2 2 2"),
-        ("down and up", () => ShellAsync($"{Down}; {Up}"), "2 empty 2 2"),
-        ("stop, unmount and start", UnmountAsync, "2 empty waits waits"),
-        ("down and up without the disk", () => ShellAsync($"{Down}; {Up} -d"), "2 empty waits waits"),
-        ("the disk returns again", MountAsync, "2 empty 2 2"),
-        ("emptied by the user", () => ShellAsync($"{Stop}; rm {Disk}/*/rows; {Release}"), "2 empty empty empty"),
-        ("reboot while empty", () => RebootAsync(mounts: true), "2 empty empty empty"),
+        ("down and up", () => ShellAsync($"{Down}; {Up}"), "2 2 2 2"),
+        ("stop, unmount and start", UnmountAsync, "2 2 waits waits"),
+        ("down and up without the disk", () => ShellAsync($"{Down}; {Up} -d"), "2 2 waits waits"),
+        ("the disk returns again", MountAsync, "2 2 2 2"),
+        ("emptied by the user", () => ShellAsync($"{Stop}; rm {Disk}/*/rows; {Release}"), "2 2 empty empty"),
+        ("reboot while empty", () => RebootAsync(mounts: true), "2 2 empty empty"),
         ("all data is lost", LoseEverythingAsync, "waits waits waits waits"),
         ("the loss is accepted", AcceptAsync, "empty empty empty empty"),
         ("other options", ChangeOptionsAsync, "empty empty empty empty"),
@@ -145,7 +145,7 @@ public sealed class VolumeKindTests : BackupLabTest
     private async Task LoseEverythingAsync()
     {
         await ShellAsync($"{Stop}; umount {Disk}; docker container prune --force; docker volume prune --all --force");
-        await ShellAsync($"{Release} -d");
+        Assert.Contains("waiting for its data", await FailsAsync(Machine, $"cd shop; {Release}"));
     }
 
     private async Task AcceptAsync()
