@@ -329,8 +329,10 @@ internal sealed class AttachmentScenario
     private bool Runs(string name) => TaskOf(name) is { Status.State: TaskState.Running, Lost: false } task
         && _world.Agents[task.NodeId].Machine.Running.Contains(task.Id);
 
+    // A named volume that has vanished is missed even if it was empty.
     private bool WaitsForLostData(string name) => TaskOf(name) is { } task
-        && Place.Of(task).Source is { } source
+        && Place.Of(task) is { Source: { } source } place
+        && (!place.IsAnonymous || _disks.HasData(source))
         && _disks.HasLost(task.NodeId, source)
         && task.Status.Err.Contains($"swarmctl volume restore {source} ", StringComparison.Ordinal);
 

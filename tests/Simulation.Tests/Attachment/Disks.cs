@@ -38,8 +38,8 @@ internal sealed class Disks(SimWorld world)
     }
 
     /// <summary>Whether some machine has files there, or has lost them.</summary>
-    public bool HasData(string source) =>
-        world.Agents.Keys.Any(node => Find(node, source) is { IsEmpty: false } || HasLost(node, source));
+    public bool HasData(string source) => world.Agents.Keys.Any(node => Find(node, source) is { IsEmpty: false }
+        || (_lost.TryGetValue((node, source), out var lost) && !lost.Folder.IsEmpty));
 
     public bool HasLost(string node, string source) => _lost.ContainsKey((node, source));
 
@@ -49,7 +49,7 @@ internal sealed class Disks(SimWorld world)
     /// <summary>Takes a volume or directory away.</summary>
     public void Remove(string node, string source)
     {
-        if (Find(node, source) is { IsEmpty: false } folder)
+        if (Find(node, source) is { } folder && !(folder.IsEmpty && LocalMounts.IsBind(source)))
         {
             _lost.TryAdd((node, source), (folder, _volumes.Identities.GetValueOrDefault((node, source))));
         }
