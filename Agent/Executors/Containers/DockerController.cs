@@ -388,7 +388,7 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
                 var container = await _containers.InspectContainerAsync(id, cancellationToken);
                 NestedVolumes ??= ImageVolumeCheck.NestedAmong(_spec, container.Config?.Volumes?.Keys ?? []);
                 UnmountedVolumes ??= ImageVolumeCheck.UnmountedAmong(_spec, container.Config?.Volumes?.Keys ?? []);
-                ServerVersion ??= ServerVersions.Of(_spec, container.Config?.Env ?? []);
+                ServerVersion ??= ServerSeries.Of(_spec, container.Config?.Env ?? []);
                 return container;
             }
             catch (DockerApiException e) when (e.StatusCode == HttpStatusCode.NotFound)

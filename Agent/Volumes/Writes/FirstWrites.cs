@@ -77,9 +77,7 @@ internal sealed class FirstWrites(Action onWrite) : IDisposable
                 return;
             }
 
-            // A build writes its index.html last, so the next look decides about the files that may be a site's.
-            var mayBeBuilt = isInBoundDirectory && BuiltFiles.MayBeOfSite(change.Name ?? "");
-            if (!Directory.Exists(change.FullPath) && !mayBeBuilt)
+            if (!Directory.Exists(change.FullPath))
             {
                 _written[place] = true;
             }

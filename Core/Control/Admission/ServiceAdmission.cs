@@ -70,7 +70,6 @@ internal static class ServiceAdmission
         FailedRevisionRule.WarnOfDetour,
         FailedRevisionRule.WarnOfRelease,
         AttachmentRules.RequireKeptData,
-        RenamedDataRule.Apply,
         ServerVersionRule.Apply,
         DatabaseRules.RequireKeptData,
         DatabaseRules.RequireOneServerPerShare,

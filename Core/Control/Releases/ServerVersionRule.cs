@@ -41,7 +41,7 @@ internal static class ServerVersionRule
             ?? RemovedServices.Find(view, ProblemObjects.StackOf(service.Next), service.Name)?.DataWriters
             ?? [];
         var newer = writers.FirstOrDefault(
-            writer => writer.Since is not null && ServerVersions.IsOlder(VersionOf(writer), writer.ServerVersion));
+            writer => writer.Since is not null && ServerSeries.IsOlder(VersionOf(writer), writer.ServerVersion));
         var kept = data.Mounts.Where(mount => next.Mounts.Any(other => other.Source == mount.Source)).ToList();
         var names = kept.ConvertAll(mount => AnonymousVolumes.IsAnonymous(mount) ? mount.Target : mount.Source);
         var isNamed = proposal.Intent != ChangeIntent.Rollback
@@ -51,11 +51,11 @@ internal static class ServerVersionRule
             return;
         }
 
-        var version = ServerVersions.SeriesOf(newer.ServerVersion);
+        var version = ServerSeries.NumberOf(newer.ServerVersion);
         var back = WayBack(view, service, newer);
         throw UseCaseException.Precondition(
             $"service {service.Name}: version {version} has written the data in {names[0]}, which version "
-            + $"{ServerVersions.SeriesOf(VersionOf(newer))} cannot read. Stay on {version}, or {back}. If you have "
+            + $"{ServerSeries.NumberOf(VersionOf(newer))} cannot read. Stay on {version}, or {back}. If you have "
             + $"put older data there yourself, deploy with the label \"{AttachmentRules.Label}={names[0]}\".");
 
         // An image that has never run tells its version only by its tag.
@@ -69,7 +69,7 @@ internal static class ServerVersionRule
             var image = ImageReference.TryParse(next.Image);
             var isOfficial = DatabaseSpecs.KindOf(new ContainerSpec { Image = next.Image }) is not null;
             var isSameProduct = isOfficial && image?.Repository == ImageReference.TryParse(other.Image)?.Repository;
-            return isSameProduct ? ServerVersions.OfTag(image?.Tag ?? "", other.ServerVersion) : "";
+            return isSameProduct ? ServerSeries.OfTag(image?.Tag ?? "", other.ServerVersion) : "";
         }
     }
 

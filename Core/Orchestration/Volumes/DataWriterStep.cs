@@ -83,7 +83,7 @@ internal static class DataWriterStep
         var writers = work.Progress.DataWriters;
         foreach (var other in writers.Where(other => other.Since is not null && other.Since < task.Meta?.CreatedAt))
         {
-            var isNewer = ServerVersions.IsOlder(writer.ServerVersion, other.ServerVersion);
+            var isNewer = ServerSeries.IsOlder(writer.ServerVersion, other.ServerVersion);
             if (isNewer || writers.IndexOf(other) > writers.IndexOf(writer))
             {
                 Forget(other);

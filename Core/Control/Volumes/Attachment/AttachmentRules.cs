@@ -44,6 +44,8 @@ internal static class AttachmentRules
 
     public static void RequireKeptData(Proposal proposal, Admitted admitted)
     {
+        ExpectedSources.RequireRestartable(proposal);
+        RenamedDataRule.Apply(proposal);
         var refusals = new List<string>();
         foreach (var service in proposal.Written)
         {

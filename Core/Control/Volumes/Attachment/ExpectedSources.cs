@@ -1,4 +1,5 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Problems;
 using SwarmOrleans.Control.Proposals;
@@ -51,7 +52,8 @@ internal static class ExpectedSources
         }
         else if (copy.ExpectedSource is { } expected)
         {
-            expected.IsWritten |= inventory.Written.Contains(copy.Volume);
+            var isBuilt = source.LastChange == DataMounts.OnlyBuiltFiles;
+            expected.IsWritten |= inventory.Written.Contains(copy.Volume) && !isBuilt;
         }
         else if (!source.IsMissing && IsInUse(view, users, copy))
         {
@@ -110,6 +112,23 @@ internal static class ExpectedSources
     {
         var single = proposal.Removed.Where(service => ProblemObjects.StackOf(service).Length == 0);
         Forget(admitted.Transaction, proposal.View, [.. single.Select(service => service.Spec.Annotations.Name)]);
+    }
+
+    /// <summary>A running container still has the directory that its next start would lack.</summary>
+    public static void RequireRestartable(Proposal proposal)
+    {
+        var view = proposal.View;
+        var faults = from service in proposal.Services
+                     where service is { KeepsSpec: true, Next.Command.Action: ServiceCommand.Types.Action.Restart }
+                     where !service.Next.Command.Equals(service.Stored?.Command)
+                     from task in view.Tasks.OfService(service.Next.Id)
+                     where task.IsWanted() && task.IsServing()
+                     from source in LocalMounts.SourcesOf(task, view.Find<Node>(task.NodeId))
+                     select view.LocalVolumes.Copy(task.NodeId, source) is { } copy ? FaultOf(view, copy) : null;
+        if (faults.OfType<CopyFault>().FirstOrDefault() is { } fault)
+        {
+            throw UseCaseException.Precondition($"it would not start again: {fault.Problem}; {fault.Remedy}");
+        }
     }
 
     /// <summary>Lets new services start on whatever is where only these have had their data.</summary>

@@ -12,7 +12,7 @@ namespace SwarmOrleans.Control.Volumes;
 /// </summary>
 internal static class RenamedDataRule
 {
-    public static void Apply(Proposal proposal, Admitted admitted)
+    public static void Apply(Proposal proposal)
     {
         var created = proposal.Written.Where(service => service is { Stored: null, Next.Spec.Task.Project: not null })
             .Where(service => RemovedServices.Find(proposal.View, proposal.Stack, service.Name) is null)

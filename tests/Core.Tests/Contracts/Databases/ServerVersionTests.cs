@@ -29,12 +29,12 @@ public sealed class ServerVersionTests
     {
         var spec = new ContainerSpec { Args = { argument.Split(' ', StringSplitOptions.RemoveEmptyEntries) } };
 
-        Assert.Equal(expected, ServerVersions.Of(spec, environment.Split(' ')));
+        Assert.Equal(expected, ServerSeries.Of(spec, environment.Split(' ')));
     }
 
     [Fact]
     public void VariableOfTheSpec_IsNoVersion() =>
-        Assert.Empty(ServerVersions.Of(new ContainerSpec { Env = { Known } }, [Known]));
+        Assert.Empty(ServerSeries.Of(new ContainerSpec { Env = { Known } }, [Known]));
 
     [Theory]
     [Covers("REL-30")]
@@ -47,30 +47,30 @@ public sealed class ServerVersionTests
     [InlineData("lts", false)]
     [InlineData("", false)]
     public void Tag_IsOlder_OnlyIfItNamesAnEarlierSeries(string tag, bool isOlder) =>
-        Assert.Equal(isOlder, ServerVersions.IsOlder(ServerVersions.OfTag(tag, Known), Known));
+        Assert.Equal(isOlder, ServerSeries.IsOlder(ServerSeries.OfTag(tag, Known), Known));
 
     [Fact]
     public void OtherProduct_IsNotOlder()
     {
-        Assert.False(ServerVersions.IsOlder(Known, "MARIADB_VERSION=11.4"));
-        Assert.False(ServerVersions.IsOlder(Known, ""));
+        Assert.False(ServerSeries.IsOlder(Known, "MARIADB_VERSION=11.4"));
+        Assert.False(ServerSeries.IsOlder(Known, ""));
     }
 
     [Fact]
     public void Releases_AreOrderedByTheirFirstTwoNumbers() => Gen.Int[0, 12].Array[6].Seeded().Sample(n =>
     {
-        var version = ServerVersions.OfTag($"{n[0]}.{n[1]}.{n[2]}", Known);
-        var other = ServerVersions.Of(new ContainerSpec(), [$"MYSQL_VERSION=1:{n[3]}.{n[4]}.{n[5]}-1"]);
-        Assert.Equal((n[0], n[1]).CompareTo((n[3], n[4])) < 0, ServerVersions.IsOlder(version, other));
+        var version = ServerSeries.OfTag($"{n[0]}.{n[1]}.{n[2]}", Known);
+        var other = ServerSeries.Of(new ContainerSpec(), [$"MYSQL_VERSION=1:{n[3]}.{n[4]}.{n[5]}-1"]);
+        Assert.Equal((n[0], n[1]).CompareTo((n[3], n[4])) < 0, ServerSeries.IsOlder(version, other));
     }, iter: 2000);
 
     [Fact]
     public void AnyText_GivesASeriesOrNothing_AndIsNotBothOlderAndNewer() => Texts.Array[2].Seeded().Sample(texts =>
     {
-        var version = ServerVersions.OfTag(texts[0], Known);
+        var version = ServerSeries.OfTag(texts[0], Known);
         Assert.Matches(@"\A(MYSQL_VERSION=[0-9]{1,4}(\.[0-9]{1,4})?)?\z", version);
-        Assert.Equal(version, ServerVersions.Of(new ContainerSpec(), [$"MYSQL_VERSION={texts[0]}"]));
-        Assert.Equal(version, ServerVersions.OfTag(ServerVersions.SeriesOf(version), Known));
-        Assert.False(ServerVersions.IsOlder(texts[0], texts[1]) && ServerVersions.IsOlder(texts[1], texts[0]));
+        Assert.Equal(version, ServerSeries.Of(new ContainerSpec(), [$"MYSQL_VERSION={texts[0]}"]));
+        Assert.Equal(version, ServerSeries.OfTag(ServerSeries.NumberOf(version), Known));
+        Assert.False(ServerSeries.IsOlder(texts[0], texts[1]) && ServerSeries.IsOlder(texts[1], texts[0]));
     }, iter: 2000);
 }

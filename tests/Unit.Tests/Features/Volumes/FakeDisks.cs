@@ -5,7 +5,7 @@ using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
 using Presence = SwarmOrleans.Contracts.ObservedCopy.Types.Presence;
-using ServerVersions = SwarmOrleans.Contracts.Databases.ServerVersions;
+using ServerSeries = SwarmOrleans.Contracts.Databases.ServerSeries;
 using Verdict = SwarmOrleans.Contracts.DataCheck.Types.Verdict;
 
 namespace SwarmOrleans.Tests.Unit.Releases;
@@ -90,7 +90,7 @@ internal sealed class FakeDisks(ReleaseWorld world) : IVolumeAgents
         status.Container.ContainerId = task.Id;
         if (task.Spec.Container.Image.Split(':') is ["mysql", var tag])
         {
-            status.ServerVersion = ServerVersions.OfTag(tag, "MYSQL_VERSION");
+            status.ServerVersion = ServerSeries.OfTag(tag, "MYSQL_VERSION");
         }
 
         if (task.MayUpgradeData)

@@ -1,4 +1,6 @@
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Control.Calls;
+using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Testing;
 
 namespace SwarmOrleans.Tests.Unit.Admitting;
@@ -42,6 +44,47 @@ public sealed class RememberedDataTests : DataTest
 
         await UpAsync(keys);
         Assert.Empty(Read());
+    }
+
+    [Fact]
+    public async Task RenamedService_WithAnAnonymousVolume_IsRefused_UntilItNamesTheData()
+    {
+        await StartWithRowAsync(Anonymous);
+        await ComposeAsync("down");
+
+        var refused = await TryFileAsync($"store: {{image: 'good:1', {Anonymous}}}");
+
+        Assert.Contains("would start without the data that shop_db has in its anonymous volume at /data", refused.Text);
+        Assert.Null(Swarm.Service("store"));
+        await TryFileAsync($"store: {{image: 'good:1', {Anonymous}, {Leaving("/data")}}}");
+        Assert.Single(Swarm.Serving("store"));
+    }
+
+    [Fact]
+    public async Task Update_AfterAFreshCheckout_KeepsTheRunningTask()
+    {
+        await StartWithRowAsync(Bound);
+        var running = Serving.Id;
+        Disks.CheckOut("/srv/db");
+        await PassAsync(5);
+
+        await TryUpAsync($"{Bound}, init: true");
+
+        Assert.Equal(running, Serving.Id);
+        Assert.Contains("is no longer the directory with its data", Last.Reason);
+    }
+
+    [Fact]
+    public async Task Rollback_AfterTheDataHasMovedToAnotherPath_IsRefused()
+    {
+        await StartWithRowAsync(Named);
+        await UpAsync($"volumes: ['next:/other'], {Leaving("shop_data")}");
+        await WriteAsync("/other");
+
+        var refusal = Assert.Throws<UseCaseException>(() => AttachmentRules.Keep(
+            Swarm.Service("db").PreviousSpec.Clone(), RemovedServices.DataOf(View, Swarm.Service("db"))));
+
+        Assert.Contains("would use the data that was left in /data", refusal.Message);
     }
 
     [Fact]

@@ -6,7 +6,7 @@ namespace SwarmOrleans.Contracts.Databases;
 /// The release series of a database server, as text such as <c>MYSQL_VERSION=8.4</c>. Servers of one series can read
 /// each other's files. Pure.
 /// </summary>
-internal static partial class ServerVersions
+internal static partial class ServerSeries
 {
     // The official images set these.
     private static readonly string[] Variables =
@@ -33,12 +33,12 @@ internal static partial class ServerVersions
             return false;
         }
 
-        var parts = series.Split('.').Zip(SeriesOf(other).Split('.'));
+        var parts = series.Split('.').Zip(NumberOf(other).Split('.'));
         var (own, theirs) = parts.FirstOrDefault(part => part.First != part.Second);
         return int.TryParse(own, out var number) && int.TryParse(theirs, out var newer) && number < newer;
     }
 
-    public static string SeriesOf(string version) => version.Split('=')[^1];
+    public static string NumberOf(string version) => version.Split('=')[^1];
 
     private static string Format(string name, string value) =>
         Series().Match(value) is { Success: true } match ? $"{name}={match.Groups[1].Value}" : "";
