@@ -85,7 +85,7 @@ internal sealed class DataReports(SimWorld world, SimAgent agent, Disks disks, D
 
         var isOutdated = response.WatchedPaths.Except(_asked.WatchedPaths).Any();
         _asked = response;
-        isOutdated |= response.Unmarked.Count(engine.Mark) > 0;
+        isOutdated |= response.Unmarked.Where(engine.Mark).ToList().Count > 0;
         isOutdated |= Watch(response.Unwritten);
         foreach (var update in response.Updates)
         {

@@ -2,13 +2,14 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Proposals;
+using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Volumes;
 
 namespace SwarmOrleans.Control.Volumes;
 
 /// <summary>
-/// An anonymous volume belongs to its service's name, so a service that is renamed in its file would start empty. A
-/// new service counts as renamed if it has the image of one that the files no longer have (ADM-4).
+/// A service that is renamed in its file gets other anonymous volumes, and may get other named ones in the same edit.
+/// A new service counts as renamed if it has the image of one that the files no longer have (ADM-4).
 /// </summary>
 internal static class RenamedDataRule
 {
@@ -46,24 +47,33 @@ internal static class RenamedDataRule
     private static void Require(Proposal proposal, ServiceData former, ServiceSpec spec)
     {
         var old = former.Service.Spec;
-        if (RepositoryOf(old) != RepositoryOf(spec))
+        if (spec.Task.Container is null || RepositoryOf(old) != RepositoryOf(spec))
         {
             return;
         }
 
-        foreach (var mount in former.Mounts.Where(AnonymousVolumes.IsAnonymous))
+        var targets = spec.Task.Container.Mounts.Select(DataMounts.TargetOf).ToList();
+        foreach (var mount in former.Mounts)
         {
+            var isAnonymous = AnonymousVolumes.IsAnonymous(mount);
             var volumes = former.PlacesOf(mount).ConvertAll(place => place.Volume);
             var isMounted = proposal.After.SelectMany(service => service.Spec.Task.Container?.Mounts ?? [])
-                .Any(other => volumes.Contains(other.Source));
-            if (volumes.Count > 0 && !isMounted && !AttachmentRules.Names(spec, mount.Target))
+                .Any(other => volumes.Contains(other.Source) || (!isAnonymous && other.Source == mount.Source));
+            var isReplaced = isAnonymous || targets.Contains(DataMounts.TargetOf(mount));
+            var name = isAnonymous ? mount.Target : mount.Source;
+            if (volumes.Count == 0 || isMounted || !isReplaced || AttachmentRules.Names(spec, name))
             {
-                throw UseCaseException.Precondition(
-                    $"service {spec.Annotations.Name} would start without the data that {old.Annotations.Name} has in "
-                    + $"its anonymous volume at {mount.Target}. To leave it on purpose, add the label "
-                    + $"\"{AttachmentRules.Label}={mount.Target}\" under deploy.labels. To keep it, keep the "
-                    + $"service's name, or mount a volume there that is declared with \"name: {volumes[0]}\".");
+                continue;
             }
+
+            var title = isAnonymous ? "its anonymous volume" : VolumeNames.TitleOf(mount.Source);
+            var keep = LocalMounts.IsBind(mount.Source)
+                ? "keep that mount"
+                : $"mount a volume there that is declared with \"name: {volumes[0]}\"";
+            throw UseCaseException.Precondition(
+                $"service {spec.Annotations.Name} would start without the data that {old.Annotations.Name} has in "
+                + $"{title} at {mount.Target}. To leave it on purpose, add the label "
+                + $"\"{AttachmentRules.Label}={name}\" under deploy.labels. To keep it, {keep}.");
         }
     }
 

@@ -85,7 +85,7 @@ public sealed class DataRollbackTests : DataTest
         await CrashAsync($"{Named}, {policy}", Verdict.Changed);
 
         Assert.Equal((Outcome.Failed, "crash2:2"), (Last.Outcome, Swarm.Service("db").Spec.Task.Container.Image));
-        Assert.Matches("the new image has changed the data.*swarmctl backup restore shop --before 2000-", Last.Reason);
+        Assert.Matches("has changed the data.*swarmctl backup restore shop --only shop_db --before 2000-", Last.Reason);
         Assert.Contains("return to the earlier image and a backup", Status());
         await FollowAsync(Last.Reason, "stack rollback");
         Assert.Equal(("good:1", Row), (Swarm.Images("db"), Read()));
@@ -136,7 +136,7 @@ public sealed class DataRollbackTests : DataTest
         var error = (await RunAsync("compose -p shop rollback --detach")).Text;
 
         await Releases.ProjectCommands.StopAsync(Swarm, "db");
-        Assert.Contains("\"swarmctl service stop shop_db\", then \"swarmctl stack rollback shop\"", error);
+        Assert.Contains("\"swarmctl service stop shop_db\", then \"swarmctl stack rollback shop 1\"", error);
         await CtlAsync("stack rollback shop --detach");
 
         Assert.Equal("mysql:8.0", Swarm.Service("db").Spec.Task.Container.Image);

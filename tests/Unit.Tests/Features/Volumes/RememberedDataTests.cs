@@ -46,17 +46,19 @@ public sealed class RememberedDataTests : DataTest
         Assert.Empty(Read());
     }
 
-    [Fact]
-    public async Task RenamedService_WithAnAnonymousVolume_IsRefused_UntilItNamesTheData()
+    [Theory]
+    [InlineData(Anonymous, Anonymous, "/data")]
+    [InlineData(Named, Renamed, "shop_data")]
+    public async Task RenamedService_OnOtherData_IsRefused_UntilItNamesTheData(string keys, string next, string name)
     {
-        await StartWithRowAsync(Anonymous);
+        await StartWithRowAsync(keys);
         await ComposeAsync("down");
 
-        var refused = await TryFileAsync($"store: {{image: 'good:1', {Anonymous}}}");
+        var refused = await TryFileAsync($"store: {{image: 'good:1', {next}}}");
 
-        Assert.Contains("would start without the data that shop_db has in its anonymous volume at /data", refused.Text);
+        Assert.Contains("would start without the data that shop_db has in", refused.Text);
         Assert.Null(Swarm.Service("store"));
-        await TryFileAsync($"store: {{image: 'good:1', {Anonymous}, {Leaving("/data")}}}");
+        await TryFileAsync($"store: {{image: 'good:1', {next}, {Leaving(name)}}}");
         Assert.Single(Swarm.Serving("store"));
     }
 
