@@ -10,7 +10,8 @@ seed() {
 part_policies() {
   seed 1 notes 'echo one > f'
   seed 2 notes 'echo two > f'
-  swarm service create --name strict --image "$image" --mount type=volume,src=notes,dst=/d --publish mode=host,published=8099,target=80
+  swarm service create --name strict --image "$image" --mount type=volume,src=notes,dst=/d \
+    --publish mode=host,published=8099,target=80
   until_true 30 "require asks for a choice" prints 'unclaimed copies on h1, h2' swarm service explain strict
   swarm volume claim notes --node h2
   until_true 30 "and uses the chosen copy" prints two inside 2 strict 'cat /d/f'

@@ -78,6 +78,6 @@ internal static partial class DataFiles
         | -shm$
         | [^0-9/][0-9]*\.log([.-][^/]*)?$
         """,
-        RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex NoData();
 }

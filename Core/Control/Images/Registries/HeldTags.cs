@@ -24,7 +24,7 @@ internal static class HeldTags
             var names = users.Select(spec => spec.Annotations.Name);
             var former = names.Select(name => RemovedServices.DataOf(view, request.Name, name)).ToList();
             var pins = former.ConvertAll(data => PinnedIn(data?.Service, users.Key));
-            var haveData = users.Zip(former, (spec, data) => (data?.Mounts ?? DataMounts.Of(spec.Task)).Any());
+            var haveData = users.Zip(former, HasData);
 
             // A dump or an init script often has the image of its database, and must not upgrade it.
             var holds = haveData.All(hasData => hasData) || former.Exists(data => IsDatabase(view, data));
@@ -57,6 +57,18 @@ internal static class HeldTags
         && !PulledTags.Has(view, request, users.Key)
         && users.All(spec => spec.Task.Container.PullPolicy is PullPolicy.Default or PullPolicy.Missing)
         && ImagePins.MeantBy(view, users.First().Task.Container) is null;
+
+    // A named volume counts before its first write. A seeded one stands for a directory of the checkout.
+    private static bool HasData(ServiceSpec spec, ServiceData? former)
+    {
+        var mounts = former?.Candidates ?? DataMounts.Of(spec.Task);
+        return former?.Mounts.Any() == true || mounts.Any(IsNamedVolume);
+
+        static bool IsNamedVolume(Mount mount) =>
+            !LocalMounts.IsBind(mount.Source)
+            && !AnonymousVolumes.IsAnonymous(mount)
+            && mount.VolumeOptions?.Labels.ContainsKey(ShippedArchive.SourceLabel) != true;
+    }
 
     private static bool IsDatabase(StoreView view, ServiceData? data)
     {

@@ -145,11 +145,11 @@ internal static class StackImages
 
     private static bool MustAsk(DeployStackRequest request, StoreView view, ServiceSpec spec) =>
         ImageReference.TryParse(spec.Task.Container.Image) is { Digest: null } && request.ResolveImage switch
-    {
-        _ when spec.Task.Container.PullPolicy == PullPolicy.Never || ImagePins.MeantBy(view, spec.Task.Container) is not null => false,
-        _ when PulledTags.Has(view, request, spec.Task.Container.Image) => true,
-        When.Always when spec.Task.Container.PullPolicy != PullPolicy.Missing => true,
-        When.Always or When.Changed => ImageReference.TryParse(StoredContainer(view, spec)?.Image ?? "")?.WithoutDigest != spec.Task.Container.Image,
-        _ => false,
-    };
+        {
+            _ when spec.Task.Container.PullPolicy == PullPolicy.Never || ImagePins.MeantBy(view, spec.Task.Container) is not null => false,
+            _ when PulledTags.Has(view, request, spec.Task.Container.Image) => true,
+            When.Always when spec.Task.Container.PullPolicy != PullPolicy.Missing => true,
+            When.Always or When.Changed => ImageReference.TryParse(StoredContainer(view, spec)?.Image ?? "")?.WithoutDigest != spec.Task.Container.Image,
+            _ => false,
+        };
 }

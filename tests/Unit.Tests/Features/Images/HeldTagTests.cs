@@ -38,7 +38,7 @@ public sealed class HeldTagTests : DataTest
     }
 
     [Theory]
-    [InlineData(Named, null)]
+    [InlineData(Anonymous, null)]
     [InlineData("volumes: ['data:/data:ro']", "/data")]
     [InlineData("volumes: ['data:/tmp']", "/tmp")]
     [InlineData($"{Named}, pull_policy: always", "/data")]
