@@ -143,13 +143,19 @@ internal static class StackImages
 
     private static bool IsPinned(ContainerSpec? container, string image) => container?.Image.StartsWith($"{image}@", StringComparison.Ordinal) == true;
 
-    private static bool MustAsk(DeployStackRequest request, StoreView view, ServiceSpec spec) =>
-        ImageReference.TryParse(spec.Task.Container.Image) is { Digest: null } && request.ResolveImage switch
+    private static bool MustAsk(DeployStackRequest request, StoreView view, ServiceSpec spec)
+    {
+        var container = spec.Task.Container;
+        var isRegistryTag = ImageReference.TryParse(container.Image) is { Digest: null }
+            && container.PullPolicy != PullPolicy.Never
+            && ImagePins.MeantBy(view, container) is null;
+        if (!isRegistryTag || request.ResolveImage is not (When.Always or When.Changed))
         {
-            _ when spec.Task.Container.PullPolicy == PullPolicy.Never || ImagePins.MeantBy(view, spec.Task.Container) is not null => false,
-            _ when PulledTags.Has(view, request, spec.Task.Container.Image) => true,
-            When.Always when spec.Task.Container.PullPolicy != PullPolicy.Missing => true,
-            When.Always or When.Changed => ImageReference.TryParse(StoredContainer(view, spec)?.Image ?? "")?.WithoutDigest != spec.Task.Container.Image,
-            _ => false,
-        };
+            return false;
+        }
+
+        var followsTag = request.ResolveImage == When.Always && container.PullPolicy != PullPolicy.Missing;
+        var storedTag = ImageReference.TryParse(StoredContainer(view, spec)?.Image ?? "")?.WithoutDigest;
+        return followsTag || storedTag != container.Image || PulledTags.Has(view, request, container.Image);
+    }
 }
