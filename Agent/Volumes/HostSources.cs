@@ -15,6 +15,7 @@ internal sealed class HostSources(string root, string mountTable, TimeProvider t
     private const int MaxDirectories = 1000;
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(1);
 
     private static readonly string[] SharedTypes =
         ["nfs", "nfs4", "cifs", "smb3", "ceph", "fuse.ceph-fuse", "fuse.glusterfs", "gfs2", "ocfs2", "lustre"];
@@ -148,7 +149,14 @@ internal sealed class HostSources(string root, string mountTable, TimeProvider t
         {
             var path = root + source.Path;
             var last = source.IsEmpty ? 0 : FileTrees.LastChangeOf(path, isIgnored: BuiltFiles.In(path));
-            return last == 0 && !source.IsEmpty ? DataMounts.OnlyBuiltFiles : last;
+            if (last > 0 || source.IsEmpty)
+            {
+                return last;
+            }
+
+            // A deletion that is under way may have removed the data, and not yet the pages and logs.
+            var age = time.GetUtcNow() - FileTrees.LastRearrangementOf(path);
+            return age.Duration() < SettlingTime ? DataMounts.UnsettledFiles : DataMounts.OnlyBuiltFiles;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

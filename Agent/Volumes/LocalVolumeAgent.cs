@@ -97,7 +97,8 @@ public sealed partial class LocalVolumeAgent : IDisposable
                     }
                 }
 
-                if ((asked.AwaitsSource || !writes.IsComplete) && interval > RetryInterval)
+                var isUnsettled = inventory.Sources.Values.Any(s => s.LastChange == DataMounts.UnsettledFiles);
+                if ((asked.AwaitsSource || !writes.IsComplete || isUnsettled) && interval > RetryInterval)
                 {
                     interval = RetryInterval;
                 }

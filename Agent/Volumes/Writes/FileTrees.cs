@@ -66,6 +66,14 @@ internal static class FileTrees
         return last;
     }
 
+    /// <summary>When an entry was last added to, or removed from, a directory or one below it.</summary>
+    public static DateTimeOffset LastRearrangementOf(string directory) => EntriesOf(directory)
+        .Take(MaxEntries)
+        .Where(entry => entry.IsDirectory)
+        .Select(entry => Path.Join(directory, entry.Path))
+        .Append(directory)
+        .Max(Directory.GetLastWriteTimeUtc);
+
     private static bool IsRealDirectory(ref FileSystemEntry entry) =>
         entry.IsDirectory && !entry.Attributes.HasFlag(FileAttributes.ReparsePoint);
 }

@@ -8,6 +8,9 @@ internal static class DataMounts
     /// <summary>The last change of a directory that has files, none of which is data.</summary>
     public const long OnlyBuiltFiles = -1;
 
+    /// <summary>The last change of such a directory while files come and go, when it counts as data.</summary>
+    public const long UnsettledFiles = -2;
+
     private static readonly string[] ScratchRoots = ["/run/", "/var/run/", "/var/lock/", "/var/log/", "/dev/shm/"];
 
     private static readonly string[] ScratchNames =

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using SwarmOrleans.Agent.Volumes;
 using SwarmOrleans.Contracts;
 
@@ -50,5 +51,26 @@ public sealed class HostSourceTests : IDisposable
         var source = new HostSources(_root, $"{_root}/mountinfo", TimeProvider.System).Observe(path);
 
         Assert.Equal(isUnmounted, VolumeSources.IsUnmounted(source, Disk));
+    }
+
+    [Theory]
+    [InlineData("orders.db")]
+    [InlineData("uploads/photo.png")]
+    public void Directory_ThatHasJustLostItsData_IsNotYetTakenForABuild(string data)
+    {
+        File.WriteAllLines($"{_root}/mountinfo", ["1 0 8:1 / / rw - ext4 /dev/sda1 rw"]);
+        Directory.CreateDirectory($"{_root}/site/uploads");
+        File.WriteAllText($"{_root}/site/access.log", "");
+        File.WriteAllText($"{_root}/site/{data}", "");
+        Directory.SetLastWriteTimeUtc($"{_root}/site", DateTime.UnixEpoch);
+        Directory.SetLastWriteTimeUtc($"{_root}/site/uploads", DateTime.UnixEpoch);
+
+        File.Delete($"{_root}/site/{data}");
+        var time = new FakeTimeProvider(Directory.GetLastWriteTimeUtc(Path.GetDirectoryName($"{_root}/site/{data}")!));
+        var host = new HostSources(_root, $"{_root}/mountinfo", time);
+
+        Assert.Equal(DataMounts.UnsettledFiles, host.Observe("/site")!.LastChange);
+        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(DataMounts.OnlyBuiltFiles, host.Observe("/site")!.LastChange);
     }
 }

@@ -54,6 +54,20 @@ public sealed class ReplacedDirectoryTests
         Assert.Equal(waits, (await world.AdmitAsync()).Length > 0);
     }
 
+    [Theory]
+    [InlineData(DataMounts.UnsettledFiles, true)]
+    [InlineData(DataMounts.OnlyBuiltFiles, false)]
+    public async Task WrittenDirectory_MayBeReplaced_OnlyOnceItHasSettledAsABuild(long lastChange, bool waits)
+    {
+        var world = await WrittenAsync();
+        world.Source = Source("own", lastChange);
+        await world.ReportAsync();
+
+        world.Source = SourceAfter("other files");
+
+        Assert.Equal(waits, (await world.AdmitAsync()).Length > 0);
+    }
+
     [Fact]
     public async Task Directory_ThatNeverHadFiles_MayVanish()
     {
