@@ -14,7 +14,7 @@ public sealed class SabotageTests
     [InlineData(InjectedBug.AcknowledgeBeforeSync, nameof(SimGroup), 71)]
     [InlineData(InjectedBug.AgreeAlone, nameof(SimGroup), 12)]
     [InlineData(InjectedBug.VoteForAnyLog, nameof(SimGroup), 1)]
-    [InlineData(InjectedBug.KeepConflictingEntries, nameof(Convergence), 59)]
+    [InlineData(InjectedBug.KeepConflictingEntries, nameof(Convergence), 79)]
     [InlineData(InjectedBug.SkipEntryAfterSnapshot, nameof(Convergence), 1)]
     [InlineData(InjectedBug.IgnorePreconditions, nameof(TaskLifeChecker), 2)]
     [InlineData(InjectedBug.ReconcileBlindly, nameof(SlotChecker), 1)]

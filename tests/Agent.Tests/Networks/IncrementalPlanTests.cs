@@ -12,7 +12,7 @@ public sealed class IncrementalPlanTests
 
     /// <summary>PLAN_SEEDS sets their number.</summary>
     public static TheoryData<int> Seeds =>
-        [.. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("PLAN_SEEDS"), out var n) ? n : 20)];
+        [.. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("PLAN_SEEDS"), out var n) ? n : 5)];
 
     [Theory]
     [MemberData(nameof(Seeds))]

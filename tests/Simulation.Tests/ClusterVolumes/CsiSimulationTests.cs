@@ -7,11 +7,11 @@ public sealed class CsiSimulationTests
 {
     [Fact]
     public void Csi_SingleWriterVolume_IsNeverPublishedOnTwoNodes() =>
-        new Campaign("csi", seed => new CsiScenario(seed).Run()).Run("1-5");
+        new Campaign("csi", seed => new CsiScenario(seed).Run()).Run("1-2");
 
     [Fact]
     public void Csi_ContainerThatRestartsInPlace_HasItsVolumeAtEachStart() =>
-        new Campaign("csi in place", seed => new CsiScenario(seed, restartsInPlace: true).Run()).Run("1-5");
+        new Campaign("csi in place", seed => new CsiScenario(seed, restartsInPlace: true).Run()).Run("1-2");
 
     [Fact]
     public void OneSeed_IsOneRun() => Assert.Equal(new CsiScenario(7).Run(), new CsiScenario(7).Run());

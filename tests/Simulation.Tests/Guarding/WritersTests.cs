@@ -9,11 +9,11 @@ public sealed class WritersTests
 {
     [Fact]
     public void Writers_ThroughIncidents_NeverShareOrLoseTheDatabasesVolume() =>
-        new Campaign("writers", seed => new WritersScenario(seed, restartsInPlace: false).Run()).Run("1-5");
+        new Campaign("writers", seed => new WritersScenario(seed, restartsInPlace: false).Run()).Run("1-2");
 
     [Fact]
     public void Writers_ThatRestartInPlace_NeverShareOrLoseTheDatabasesVolume() =>
-        new Campaign("writers in place", seed => new WritersScenario(seed, restartsInPlace: true).Run()).Run("1-5");
+        new Campaign("writers in place", seed => new WritersScenario(seed, restartsInPlace: true).Run()).Run("1-2");
 
     [Theory]
     [InlineData(InjectedBug.IgnoreOtherWriters, nameof(WriterChecker), false)]

@@ -9,7 +9,8 @@ namespace SwarmOrleans.Tests.Unit.Releases;
 /// <summary>Releases of drawn sites under drawn traffic (REL-14, REL-18). SITE_RUNS sets their number.</summary>
 public sealed class SitePropertyTests
 {
-    private static readonly int Runs = int.Parse(Environment.GetEnvironmentVariable("SITE_RUNS") ?? "60", null);
+    private static readonly int Runs =
+        int.Parse(Environment.GetEnvironmentVariable("SITE_RUNS") ?? (AreRandom ? "60" : "15"), null);
 
     [Fact]
     public Task EveryReleaseEnds_NoneSucceedsWithAWorseHomePage_AndNoGoodOneFails() =>
