@@ -1,4 +1,3 @@
-using System.Formats.Tar;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Abstractions;
@@ -67,7 +66,7 @@ internal sealed class DockerContainerPrograms(DockerClient client, bool isLocal)
         {
             var found = await client.Containers.GetArchiveFromContainerAsync(
                 id, new ContainerPathStatParameters { Path = path }, statOnly: false, cancellationToken);
-            await using (var archive = new TarReader(found.Stream!))
+            await using (var archive = EngineArchives.Read(found))
             {
                 var entry = await archive.GetNextEntryAsync(copyData: false, cancellationToken);
                 if (entry is { Length: <= MaxTextBytes, DataStream: { } content })
