@@ -2,7 +2,7 @@
 # Installs the gate's tools. Source it in the repository's top directory.
 packages=(busybox-static chromium clang curl dnsmasq-base docker.io docker-registry e2fsprogs git iproute2 iptables
   libwrap0 mount nftables openssh-client openssl pebble postgresql-15 procps prometheus restic shellcheck strace tcpdump
-  wireguard-go wireguard-tools zlib1g-dev flake8 mkdocs python3-aiosmtpd)
+  redis-tools sqlite3 wireguard-go wireguard-tools zlib1g-dev flake8 mkdocs python3-aiosmtpd)
 # Of what they recommend, only these: the rest includes a kernel and printer tools, and takes minutes to install.
 packages+=(apparmor ca-certificates fonts-liberation kmod xz-utils)
 newest_docker=$PWD/artifacts/docker sshd=$PWD/artifacts/sshd

@@ -39,7 +39,8 @@ public sealed class BackupAgent : IAsyncDisposable
         var pausedCopy = new PausedCopy(volumes.Engine, volumes.Disks, containers, pauser, time);
         var bases = new BaseUploader(new ServerSessions(containers, time), time);
         var dumps = new DumpUploader(volumes, pausedCopy, _commands, bases);
-        _uploader = new VolumeUploader(volumes, repositories, pausedCopy, dumps, time);
+        var redis = new RedisSaves(containers, time);
+        _uploader = new VolumeUploader(volumes, repositories, pausedCopy, dumps, redis, time);
         _downloader = new VolumeDownloader(volumes) { Tools = wal.Tools };
         _restores = new RestoreAgent(volumes, _downloader, _commands, repositories)
         {

@@ -5,6 +5,7 @@ using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Agent.Exec;
 using SwarmOrleans.Agent.Volumes;
 using SwarmOrleans.Contracts;
+using SwarmOrleans.Contracts.Databases;
 
 namespace SwarmOrleans.Agent.Backups;
 
@@ -55,6 +56,33 @@ internal sealed class DockerBackupContainers(DockerClient client, bool disablesE
             }
         }
     }
+
+    public async Task AddJournalsAsync(string id, StagedVolume volume, CancellationToken cancellationToken)
+    {
+        if (await InspectAsync(id, cancellationToken) is not { } container)
+        {
+            return;
+        }
+
+        foreach (var mount in BoundDatabases.Of(container))
+        {
+            var source = LocalMounts.Normalize(mount.Source);
+            if (!DatabaseSpecs.IsWithin(source, volume.Name))
+            {
+                continue;
+            }
+
+            // A link in the copy must not lead out of it, and a copied directory may have the journal already.
+            var copy = VolumeFiles.RealPath(volume.Copy) + source[volume.Name.Length..];
+            if (VolumeFiles.RealPath(copy) == copy && !SqliteFiles.JournalsOf(copy).Any(Path.Exists))
+            {
+                await BoundDatabases.CompleteCopyAsync(client, id, mount, copy, cancellationToken);
+            }
+        }
+    }
+
+    public Task<IReadOnlyList<string>> ProcessesAsync(string id, CancellationToken cancellationToken) =>
+        new DockerContainerPrograms(client, isLocal: true).ListProcessesAsync(id, cancellationToken);
 
     public async Task<IExecChannel> ExecAsync(string taskId, ExecSpec spec, CancellationToken cancellationToken)
     {

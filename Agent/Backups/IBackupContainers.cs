@@ -15,6 +15,12 @@ internal interface IBackupContainers
     /// <summary>Succeeds too if the container is not paused, or is gone.</summary>
     Task UnpauseAsync(string id, CancellationToken cancellationToken);
 
+    /// <summary>Adds to a bind mount's copy what a paused container has in the journals of its SQLite files.</summary>
+    Task AddJournalsAsync(string id, StagedVolume volume, CancellationToken cancellationToken);
+
+    /// <summary>The command lines of a container's processes; none if the engine cannot tell.</summary>
+    Task<IReadOnlyList<string>> ProcessesAsync(string id, CancellationToken cancellationToken);
+
     /// <summary>The running container of a task; null if it has none.</summary>
     Task<ContainerInspectResponse?> InspectTaskAsync(string taskId, CancellationToken cancellationToken);
 

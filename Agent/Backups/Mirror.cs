@@ -21,6 +21,7 @@ internal sealed class Mirror
     private readonly Entry _root;
     private readonly bool _isFinal;
     private readonly CancellationToken _cancellation;
+    private SettledFiles? _settled;
     private long _files;
 
     private Mirror(Entry root, bool isFinal, Action<long> requireSpace, CancellationToken cancellation)
@@ -38,13 +39,15 @@ internal sealed class Mirror
     /// <param name="requireSpace">Throws, but no <see cref="IOException"/>, unless so many bytes may be added.</param>
     /// <param name="cancellationToken">Ends it.</param>
     /// <param name="skipped">Paths to leave out, relative to the source. One with a final slash stays empty.</param>
+    /// <param name="settled">The files that need not be compared again. It gets those that this pass compares.</param>
     public static long Run(
         string source,
         string target,
         bool isFinal,
         Action<long> requireSpace,
         CancellationToken cancellationToken,
-        params IEnumerable<string> skipped)
+        IEnumerable<string>? skipped = null,
+        SettledFiles? settled = null)
     {
         if (!Syscalls.AreKnown)
         {
@@ -61,8 +64,8 @@ internal sealed class Mirror
         using var parent = Entry.OpenRoot(Directory.CreateDirectory(Path.GetDirectoryName(target)!).FullName);
         var name = Entry.NameOf(Path.GetFileName(target));
         using var to = parent.Find(name) ?? parent.Create(name, from);
-        var mirror = new Mirror(to, isFinal, requireSpace, cancellationToken);
-        mirror._skipped.AddRange(skipped.Select(Entry.NameOf));
+        var mirror = new Mirror(to, isFinal, requireSpace, cancellationToken) { _settled = settled };
+        mirror._skipped.AddRange((skipped ?? []).Select(Entry.NameOf));
         to.MakeWritable();
         if (from.Status.Kind == FileKind.Directory)
         {
@@ -106,6 +109,8 @@ internal sealed class Mirror
             }
         }
 
+        var isSettled = _settled?.Has(prefix, source) == true;
+        var isWhole = true;
         foreach (var name in source.Names())
         {
             _cancellation.ThrowIfCancellationRequested();
@@ -115,18 +120,30 @@ internal sealed class Mirror
                 continue;
             }
 
+            if (isSettled && _settled!.IsUnchanged(source, copy, name))
+            {
+                _files++;
+                continue;
+            }
+
             try
             {
                 CopyEntry(source, copy, name, path);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
+                isWhole = false;
                 if (_isFinal)
                 {
                     var text = Encoding.UTF8.GetString(path, 0, path.Length - 1).ReplaceLineEndings(" ");
                     throw new BackupException($"cannot copy {text}: {e.Message}");
                 }
             }
+        }
+
+        if (isWhole)
+        {
+            _settled?.Add(prefix, source);
         }
     }
 

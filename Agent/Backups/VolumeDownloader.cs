@@ -13,9 +13,6 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
     /// <summary>Replays points in time.</summary>
     public PostgresTools? Tools { get; init; }
 
-    /// <summary>A snapshot's size without the files beside its dump.</summary>
-    public static long OwnBytesOf(BackupSnapshot snapshot) => snapshot.SizeBytes - (snapshot.Contents?.FilesBytes ?? 0);
-
     /// <summary>Restores a snapshot, which compares its checksums, and removes it again.</summary>
     public Task VerifyAsync(BackupCommand command, IRepository repository, CancellationToken cancellationToken)
     {
@@ -117,7 +114,7 @@ internal sealed class VolumeDownloader(VolumeAccess volumes)
     public Task<string> WriteAsync(
         BackupItem item, IRepository repository, string directory, DiskUse use, CancellationToken cancellationToken)
     {
-        return WriteAsync(OwnBytesOf(item.Snapshot), RestoreAsync, directory, use, cancellationToken);
+        return WriteAsync(BackupDoubts.OwnBytesOf(item.Snapshot), RestoreAsync, directory, use, cancellationToken);
 
         Task<string> RestoreAsync(CancellationToken stop) => repository.RestoreAsync(item.Snapshot.Id, directory, stop);
     }

@@ -6,7 +6,12 @@ namespace SwarmOrleans.Agent.Backups;
 
 /// <summary>Backs up volumes, one command at a time. A snapshot is completed only if it is whole.</summary>
 internal sealed class VolumeUploader(
-    VolumeAccess volumes, IRepositories repositories, PausedCopy pausedCopy, DumpUploader dumps, TimeProvider time)
+    VolumeAccess volumes,
+    IRepositories repositories,
+    PausedCopy pausedCopy,
+    DumpUploader dumps,
+    RedisSaves redis,
+    TimeProvider time)
 {
     // No volume has a slash in its name.
     public const string StagingKey = "backup/";
@@ -51,6 +56,13 @@ internal sealed class VolumeUploader(
         CancellationToken cancellationToken)
     {
         await ForEachAsync(job => FindSourceAsync(job, command.Mode, cancellationToken));
+        await ForEachAsync(job => RequireSizeAsync(job, cancellationToken));
+        if (command is { Mode: BackupMode.Pause or BackupMode.Live, IsProvisional: false })
+        {
+            await ForEachAsync(job => SaveKeysAsync(job, cancellationToken));
+        }
+
+        TargetDisk.Describe(reply, command.Access, (await volumes.Engine.DescribeAsync(cancellationToken)).Root);
         switch (command.Mode)
         {
             case BackupMode.Live:
@@ -151,6 +163,29 @@ internal sealed class VolumeUploader(
         }
 
         return upload;
+    }
+
+    private static async Task RequireSizeAsync(Job job, CancellationToken cancellationToken)
+    {
+        var limit = job.Item.MaxBytes;
+        var size = limit > 0 ? await VolumeFiles.MeasureAsync(job.Source, cancellationToken) : null;
+        if (size > limit)
+        {
+            throw new BackupException(
+                $"{job.Volume} has {size >> 30} GiB, and a new path of more than {limit >> 30} GiB is not uploaded "
+                + $"unasked; add \"{job.Volume}=pause\", \"{job.Volume}=live\" or \"{job.Volume}=off\" "
+                + $"to its service's label {BackupNames.ModeLabel}");
+        }
+    }
+
+    private async Task SaveKeysAsync(Job job, CancellationToken cancellationToken)
+    {
+        var cause = job.Item.Bind is { IsReadOnly: true } ? null : await redis.RunAsync(job.Volume, cancellationToken);
+        if (cause is not null && !job.Item.IsAccepted && job.Snapshot.Doubt == BackupDoubt.None)
+        {
+            job.Snapshot.Doubt = BackupDoubt.Unsaved;
+            job.Result.DoubtCause = cause;
+        }
     }
 
     private async Task<Upload> UploadUnusedAsync(Job job, CancellationToken cancellationToken)

@@ -60,8 +60,9 @@ internal sealed class Entry : IDisposable
     }
 
     /// <summary>The status of a path below this directory; null if it cannot be read.</summary>
-    public FileStatus? StatusOf(string path) =>
-        Statx(Handle, NameOf(path), AtNoFollow, out var status) == 0 ? status : null;
+    public FileStatus? StatusOf(string path) => StatusOf(NameOf(path));
+
+    public FileStatus? StatusOf(byte[] name) => Statx(Handle, name, AtNoFollow, out var status) == 0 ? status : null;
 
     public bool Has(byte[] name) => Statx(Handle, name, AtNoFollow, out _) == 0 || LastError != NoEntry;
 

@@ -75,7 +75,7 @@ internal sealed class BindSite(string path, Entry parent) : IDisposable
         {
             throw new BackupException(
                 $"{path} cannot be replaced, because {mounted} is a mount point; unmount it, "
-                + "or restore the backup as a volume with --backup-of");
+                + "restore the backup as a volume with --backup-of, or leave it out with --only");
         }
     }
 

@@ -128,6 +128,7 @@ internal sealed class HostSources(string root, string mountTable, TimeProvider t
     {
         var path = root + source.Path;
         source.IsFile = File.Exists(path);
+        source.IsSpecial = source.IsFile && KindOf(path) != FileKind.Regular;
         source.IsShared = SharedTypes.Contains(MountPoints.Locate(source.Path, File.ReadLines(mountTable))?.Type);
         if (LostBindSources.IsClearedAtBoot(source.Path))
         {
@@ -141,6 +142,12 @@ internal sealed class HostSources(string root, string mountTable, TimeProvider t
 
         // Other machines write to a shared file system unseen.
         source.LastChange = source.IsShared ? long.MaxValue : LastChangeOf(source);
+    }
+
+    private static FileKind KindOf(string path)
+    {
+        using var parent = Entry.OpenRoot(Path.GetDirectoryName(path)!);
+        return parent.StatusOf(Path.GetFileName(path))?.Kind ?? FileKind.Regular;
     }
 
     private long LastChangeOf(ObservedSource source)

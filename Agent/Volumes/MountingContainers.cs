@@ -47,7 +47,37 @@ internal static class MountingContainers
 
         var containers = await Errors.TranslateAsync(
             () => client.Containers.ListContainersAsync(parameters, cancellationToken), isRepeated: true);
-        var ownId = isBind ? OwnContainer.ReadId() : null;
+        if (!isBind)
+        {
+            return containers;
+        }
+
+        await ResolveBoundVolumesAsync(client, containers, cancellationToken);
+        var ownId = OwnContainer.ReadId();
         return containers.Where(container => container.ID != ownId);
+    }
+
+    // A volume with the option o=bind is a bind mount of its device.
+    private static async Task ResolveBoundVolumesAsync(
+        DockerClient client, IEnumerable<ContainerListResponse> containers, CancellationToken cancellationToken)
+    {
+        var mounts = containers.SelectMany(container => container.Mounts ?? []).Where(m => m.Type == "volume").ToList();
+        if (mounts.Count == 0)
+        {
+            return;
+        }
+
+        var parameters = new VolumesListParameters { Filters = EngineNetworkCalls.Filter("driver", "local") };
+        var listed = await Errors.TranslateAsync(
+            () => client.Volumes.ListAsync(parameters, cancellationToken), isRepeated: true);
+        var devices = (listed.Volumes ?? []).ToDictionary(volume => volume.Name, DockerGuardedEngine.DeviceOf);
+        foreach (var mount in mounts)
+        {
+            if (devices.GetValueOrDefault(mount.Name ?? "") is { Length: > 0 } device)
+            {
+                mount.Type = "bind";
+                mount.Source = device;
+            }
+        }
     }
 }

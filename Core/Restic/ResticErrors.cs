@@ -17,6 +17,7 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
     private const int MaxFaultyPacks = 10_000;
     private const int MaxRetryDelaySeconds = 15;
     private const string NoConfig = "unable to open config file";
+    private const string DownloadLimit = "its download limit; raise that cap, or wait until it is reset";
     private const string NoSuchFile = "no such file or directory";
     private const string NoSuchBucket = "specified bucket does not exist";
 
@@ -30,14 +31,21 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
     private static readonly string[] NetworkFailures =
         ["dial ", "connection reset", "connection lost", "sftp session", "ssh command exited", "i/o timeout"];
 
+    private static readonly string[] RefusalAnswers =
+        [.. NetworkFailures, "Access Denied", "AccessDenied", "Forbidden", "Too Many Requests", "storage class"];
+
     private static readonly string[] FullAnswers =
     [
         "no space left on device", "quota exceeded", "QuotaExceeded", "storage cap exceeded",
         "reached its minimum free", "Insufficient Storage",
     ];
 
+    // Backblaze B2 answers so once a daily cap is reached, and restic does not repeat such a request.
+    private static readonly string[] LimitAnswers = ["cap exceeded", "Cannot download file"];
+
     private readonly HashSet<string> _faultyPacks = [];
     private bool _hasTargetFailed;
+    private bool _isOverLimit;
     private string? _first;
     private string? _reason;
     private string? _ssh;
@@ -88,6 +96,10 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
             _isRetryingInVain = true;
         }
 
+        // A read that the target refuses says nothing about the data.
+        var isFailedRead = Has(line, "download error") || (Has(line, "Load(") && Has(line, ") failed: "));
+        _isOverLimit |= _full is null && HasAny(line, LimitAnswers);
+        _hasTargetFailed |= _isOverLimit || (isFailedRead && HasAny(line, RefusalAnswers));
         IsAboutData |= Has(line, "not found") || HasAny(line, DamageAnswers);
         if (Retry().Match(line) is { Success: true } retry)
         {
@@ -128,6 +140,14 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
             return new ResticException(ResticError.Unreachable, $"the backup target is full (restic: {_full})");
         }
 
+        if (_isOverLimit)
+        {
+            return new ResticException(ResticError.Unreachable, $"the backup target has reached {DownloadLimit}")
+            {
+                IsOverLimit = true,
+            };
+        }
+
         var cause = _fatal ?? (_isClosed ? _retry ?? _last : _last ?? _retry);
         var file = status == IncompleteStatus ? _file ?? _vanished : _file;
         string?[] parts = [_reason, cause, file, _ssh];
@@ -135,6 +155,12 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
         if (message.Length == 0)
         {
             message = $"exit status {status}";
+        }
+
+        // The answer to a HEAD request has no text that would tell a limit from wrong keys.
+        if (Has(cause ?? "", NoConfig) && Has(cause!, "Access Denied"))
+        {
+            message += $"; the keys are wrong, or the bucket has reached {DownloadLimit}";
         }
 
         var error = ErrorOf(status, cause ?? "");

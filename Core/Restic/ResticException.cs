@@ -28,6 +28,9 @@ public sealed class ResticException(ResticError error, string message) : IOExcep
     /// <summary>The cause.</summary>
     public ResticError Error { get; } = error;
 
+    /// <summary>The target has reached its limit on downloads.</summary>
+    public bool IsOverLimit { get; init; }
+
     /// <summary>Whether restic has got as far as the repository, so that the failure counts against it.</summary>
     public bool IsAboutRepository { get; init; } = error is not (ResticError.NotInstalled or ResticError.Unreachable);
 }

@@ -37,7 +37,7 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
                 var delay = LockRetries.At(attempt);
                 waited += delay;
                 await Task.Delay(delay, time, cancellationToken);
-                await RunAsync(ResticCommand.Quick("unlock"), cancellationToken);
+                await new ResticLocks(this, time).RemoveStaleAsync(cancellationToken);
             }
         }
     }

@@ -43,7 +43,11 @@ internal static partial class ResticOutput
 
     /// <summary>The lock of <c>cat lock</c>.</summary>
     public static RepositoryLock LockOf(string output) => Parse(output, "a lock", root => new RepositoryLock(
-        root.GetProperty("hostname").ToString().Split('.')[0], root.GetProperty("exclusive").GetBoolean()));
+        root.GetProperty("hostname").ToString().Split('.')[0], root.GetProperty("exclusive").GetBoolean())
+    {
+        ProcessId = root.GetProperty("pid").GetInt32(),
+        Time = root.GetProperty("time").GetDateTimeOffset(),
+    });
 
     private static SnapshotList ListOf(JsonElement root, bool isWhole)
     {
@@ -105,6 +109,8 @@ internal static partial class ResticOutput
     {
         var mode = ValueOf(SnapshotTags.Mode);
         var size = ValueOf(SnapshotTags.Size);
+        var minSize = ValueOf(SnapshotTags.MinSize);
+        var doubt = ValueOf(SnapshotTags.Doubt);
         var host = HostOf(element);
         var isFallback = tags.Exists(tag => tag.StartsWith(SnapshotTags.FallbackOf, StringComparison.Ordinal));
         return new BackupSnapshot
@@ -123,6 +129,8 @@ internal static partial class ResticOutput
             Wal = WalTags.SpanIn(tags),
             Mode = System.Enum.GetValues<BackupMode>().FirstOrDefault(m => BackupNames.WordOf(m) == mode),
             SizeBytes = long.TryParse(size, CultureInfo.InvariantCulture, out var bytes) ? bytes : 0,
+            MinBytes = long.TryParse(minSize, CultureInfo.InvariantCulture, out var least) ? least : 0,
+            Doubt = System.Enum.GetValues<BackupDoubt>().FirstOrDefault(kind => SnapshotTags.WordOf(kind) == doubt),
         };
 
         string ValueOf(string prefix) =>

@@ -91,10 +91,32 @@ internal sealed class ResticRepair(ResticLauncher launcher, TimeProvider time)
         }
     }
 
+    private async Task RequireReadableAsync(string pack, CancellationToken cancellationToken)
+    {
+        var command = Transfer("cat", "pack", "--no-lock", pack);
+        await using var process = await launcher.StartAsync(command, cancellationToken);
+        try
+        {
+            await process.Input.DisposeAsync();
+            await process.Output.CopyToAsync(Stream.Null, cancellationToken);
+            await process.EnsureSuccessAsync();
+        }
+        catch (ResticException e) when (e.Error == ResticError.Other && process.Errors.IsAboutData)
+        {
+            // The target has answered, and the damage is what the repair is for.
+        }
+    }
+
     private async Task RepairPacksAsync(IReadOnlyList<string> corrupt, CancellationToken cancellationToken)
     {
         foreach (var packs in corrupt.Chunk(PacksPerRepair))
         {
+            // restic 0.20 removes a pack that it cannot download, with the intact blobs in it.
+            foreach (var pack in packs)
+            {
+                await RequireReadableAsync(pack, cancellationToken);
+            }
+
             using var copies = CacheDirectory.Create(time);
             var command = Transfer(["repair", "packs", "--quiet", .. packs]);
             await launcher.RunAsync(command with { WorkingDirectory = copies.FullName }, cancellationToken);

@@ -13,29 +13,19 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     // Somebody may be reading the repository with a lock. Giving up would pause or stop the tasks once more.
     private static readonly TimeSpan CompletionLockWait = TimeSpan.FromMinutes(10);
 
+    private readonly ResticLocks _locks = new(launcher, time);
+
     public Task CreateAsync(CancellationToken cancellationToken) => launcher.RunAsync(Quick("init"), cancellationToken);
 
     public Task AddKeyAsync(string password, CancellationToken cancellationToken) =>
         launcher.RunAsync(Quick("key", "add") with { NewPassword = password }, cancellationToken);
 
-    public Task UnlockAsync(CancellationToken cancellationToken) =>
-        launcher.RunAsync(Quick("unlock"), cancellationToken);
+    public Task UnlockAsync(CancellationToken cancellationToken) => _locks.RemoveStaleAsync(cancellationToken);
 
-    public async Task<IReadOnlyList<RepositoryLock>> ListLocksAsync(CancellationToken cancellationToken)
-    {
-        var ids = await launcher.RunAsync(Quick("list", "locks", "--no-lock", "--quiet"), cancellationToken);
-        var locks = new List<RepositoryLock>();
-        foreach (var id in ids.Split('\n', StringSplitOptions.RemoveEmptyEntries))
-        {
-            var output = await launcher.RunAsync(Quick("cat", "lock", "--no-lock", "--quiet", id), cancellationToken);
-            locks.Add(ResticOutput.LockOf(output));
-        }
+    public Task<IReadOnlyList<RepositoryLock>> ListLocksAsync(CancellationToken cancellationToken) =>
+        _locks.ListAsync(cancellationToken);
 
-        return locks;
-    }
-
-    public Task RemoveAllLocksAsync(CancellationToken cancellationToken) =>
-        launcher.RunAsync(Quick("unlock", "--remove-all"), cancellationToken);
+    public Task RemoveAllLocksAsync(CancellationToken cancellationToken) => _locks.RemoveAllAsync(cancellationToken);
 
     public async Task<SnapshotList> ListAsync(CancellationToken cancellationToken)
     {

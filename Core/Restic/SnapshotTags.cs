@@ -13,6 +13,8 @@ internal static class SnapshotTags
     public const string Run = "run=";
     public const string Ownership = "ownership=";
     public const string Listeners = "listeners=";
+    public const string Doubt = "doubt=";
+    public const string MinSize = "min-size=";
     public const string SeriesMark = "swarmorleans-series";
 
     // Takes the place of the lineage, so that no release's retention selects the snapshot.
@@ -27,13 +29,23 @@ internal static class SnapshotTags
         var run = snapshot.Run.Length == 0 ? "" : $",{Run}{snapshot.Run}";
         var ownership = snapshot.Ownership.Length == 0 ? "" : $",{Ownership}{snapshot.Ownership}";
         var listeners = snapshot.Listeners.Length == 0 ? "" : $",{Listeners}{snapshot.Listeners}";
+        var doubt = snapshot.Doubt == BackupDoubt.None ? "" : $",{Doubt}{WordOf(snapshot.Doubt)}";
+        var minSize = snapshot.MinBytes == 0 ? "" : $",{MinSize}{snapshot.MinBytes}";
         var nested = snapshot.NestedVolumes.Select(pair => $",{Lacks}{pair.Value}:{Uri.EscapeDataString(pair.Key)}");
 
         // A later tag would need the exclusive lock, which the upload of a base backup can block for hours.
         var wal = snapshot.Mode == BackupMode.Wal ? $",{Complete}{WalTags.Of(snapshot.Wal)}" : "";
         return Ours + mode + LineageOf(snapshot) + run + ownership + listeners + string.Concat(nested)
-            + DumpTags.Of(snapshot.Contents) + wal;
+            + doubt + minSize + DumpTags.Of(snapshot.Contents) + wal;
     }
+
+    public static string WordOf(BackupDoubt doubt) => doubt switch
+    {
+        BackupDoubt.ServerFails => "server-fails",
+        BackupDoubt.Emptied => "emptied",
+        BackupDoubt.Unsaved => "unsaved",
+        _ => "",
+    };
 
     public static Dictionary<string, string> NestedVolumesIn(IEnumerable<string> tags)
     {

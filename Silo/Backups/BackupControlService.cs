@@ -34,7 +34,7 @@ internal sealed class BackupControlService(
         AnswerAsync(() => ListSnapshotsAsync(request.Name, context.CancellationToken));
 
     public override Task<RunBackupsResponse> RunBackups(RunBackupsRequest request, ServerCallContext context) =>
-        AnswerAsync(() => RequestAsync(request.Names, context.CancellationToken));
+        AnswerAsync(() => RunAsync(request, context.CancellationToken));
 
     public override Task<RunBackupsResponse> CheckBackups(CheckBackupsRequest request, ServerCallContext context) =>
         AnswerAsync(async () => new RunBackupsResponse
@@ -75,8 +75,7 @@ internal sealed class BackupControlService(
         }
 
         await writes.EnableAsync(target, cancellationToken);
-        var response = await RequestAsync([], cancellationToken);
-        response.Warnings.AddRange(RetentionGuard.WarningsOf(request.Settings, target.Settings));
+        var response = await RunAsync(new RunBackupsRequest(), cancellationToken);
         response.Warnings.AddRange(WalSources.WarningsOf(store.Current));
         if (TargetRules.IsDirectory(target.Access))
         {
@@ -95,14 +94,19 @@ internal sealed class BackupControlService(
         return response;
     }
 
-    private async Task<RunBackupsResponse> RequestAsync(
-        IReadOnlyList<string> names, CancellationToken cancellationToken) =>
-        new() { Ids = { await writes.RequestAsync(names, cancellationToken) } };
+    private async Task<RunBackupsResponse> RunAsync(RunBackupsRequest request, CancellationToken cancellationToken)
+    {
+        var ids = request.AcceptsDoubtful
+            ? await writes.AcceptAsync(request.Names, cancellationToken)
+            : await writes.RequestAsync(request.Names, cancellationToken);
+        return new RunBackupsResponse { Ids = { ids } };
+    }
 
     private async Task<ListSnapshotsResponse> ListSnapshotsAsync(string name, CancellationToken cancellationToken)
     {
-        var repository = BackupUnits.RepositoryOf(name);
         var target = BackupWrites.TargetIn(await store.ViewAsync(cancellationToken));
+        name = BindUnits.PathOr(store.Current, name);
+        var repository = BackupUnits.RepositoryOf(name);
         var list = await repositories.ReadAsync(target, repository, cancellationToken);
         var snapshots = SizeDrops.Marked(list.Complete, time.GetUtcNow());
         var response = new ListSnapshotsResponse { UnreadableIds = { list.UnreadableIds } };

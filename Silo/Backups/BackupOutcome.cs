@@ -45,6 +45,7 @@ internal sealed record BackupOutcome(BackupResult? Result, string Message = "", 
             record.Warning = Message;
             record.Error = "";
             record.Failures = 0;
+            record.IsAccepted &= record.IsRequested;
 
             // Any other failed verification may have a cause that the new backup shares.
             var wasDamage = record.VerifiedAt is null || record.Health?.DamagedAt?.Seconds >= record.VerifiedAt.Seconds;

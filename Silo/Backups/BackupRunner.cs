@@ -134,7 +134,26 @@ internal sealed class BackupRunner(
             item.Snapshot.Run = run;
         }
 
+        foreach (var (item, unit) in command.Items.Zip(job).Where(_ => command.Mode != BackupMode.Base))
+        {
+            var earlier = await EarlierAsync(target, unit, cancellationToken);
+            BackupExpectations.Apply(item, view, unit, earlier, time.GetUtcNow());
+        }
+
         return command;
+    }
+
+    // The store forgets a unit's backups when backups are turned off, and the target does not.
+    private async Task<List<BackupSnapshot>> EarlierAsync(
+        BackupTarget target, BackupUnit unit, CancellationToken cancellationToken)
+    {
+        if (BackupExpectations.KnownOf(store.Current.Find<BackupRecord>(unit.Id)) is { Count: > 0 } known)
+        {
+            return known;
+        }
+
+        var all = await repositories.ListAsync(target, unit.Repository, cancellationToken);
+        return [.. all.Where(s => s.Owner == unit.Owner && s is { IsForeign: false, IsFallback: false, Wal: null })];
     }
 
     private async Task<IReadOnlyList<BackupOutcome>> RunVolumesAsync(
@@ -183,10 +202,12 @@ internal sealed class BackupRunner(
                 Pause = reply.Pause,
                 PauseLimit = reply.Pause is null ? null : limit,
                 Staging = reply.Staging,
+                IsOnOwnDisk = reply.IsTargetBesideVolumes || (reply.IsTargetLocal && view.Count<Node>() == 1),
                 Dump = command.Mode == BackupMode.Command ? DumpCommands.OriginOf(view, command, reply) : null,
             };
             var outcome = await ConfirmInTurnAsync(target, unit, result, cancellationToken);
-            outcomes.Add(outcome.Message.Length > 0 ? outcome : outcome with { Message = reply.Warning });
+            var warning = answer.DoubtCause.Length > 0 ? answer.DoubtCause : reply.Warning;
+            outcomes.Add(outcome.Message.Length > 0 ? outcome : outcome with { Message = warning });
         }
 
         return outcomes;
@@ -247,6 +268,7 @@ internal sealed class BackupRunner(
                 var retention = RetentionGuard.Of(store.Current, unit, target.Settings, time.GetUtcNow());
                 var expired = await repository.FindExpiredAsync(found, retention, cancellationToken);
                 var forgotten = SizeDrops.Spare(expired, drops);
+                forgotten.Remove(sameKind.FindLast(snapshot => snapshot.Doubt == BackupDoubt.None)?.Id ?? "");
                 await repository.ForgetAsync(forgotten, cancellationToken);
                 series.RemoveAll(snapshot => forgotten.Contains(snapshot.Id));
             }

@@ -15,8 +15,14 @@ internal sealed class RepositoryChecker(
     {
         try
         {
-            var isSuspect = BackupHealth.IsSuspect(store.Current, name);
-            await InspectAsync(target, name, DataSubset.None, isSuspect, cancellationToken);
+            // A full read that exceeds the target's download limit would never end, and hold up every backup.
+            var readsAll = BackupHealth.IsSuspect(store.Current, name) && !HealthOf(name).IsOverLimit;
+            await InspectAsync(target, name, DataSubset.None, readsAll, cancellationToken);
+        }
+        catch (ResticException e) when (e.IsOverLimit)
+        {
+            await writes.UpdateAsync(target, name, record => record.Health.IsOverLimit = true, cancellationToken);
+            throw;
         }
         catch (ResticException e) when (e.Error == ResticError.Other && !HealthOf(name).IsSuspect)
         {
@@ -40,6 +46,7 @@ internal sealed class RepositoryChecker(
     {
         var request = BackupHealth.RecordsOf(store.Current, name).Find(r => r.CheckRequest is not null)?.CheckRequest;
         var error = "";
+        var isOverLimit = false;
         try
         {
             await repositories.Turns.RunAsync(
@@ -48,6 +55,7 @@ internal sealed class RepositoryChecker(
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
             error = e.Message;
+            isOverLimit = e is ResticException { IsOverLimit: true };
         }
 
         var now = time.GetUtcNow();
@@ -58,6 +66,7 @@ internal sealed class RepositoryChecker(
         {
             record.Health.CheckedAt = now.ToTimestamp();
             record.Health.CheckError = error;
+            record.Health.IsOverLimit = isOverLimit;
             record.Health.Checks += error.Length == 0 ? 1u : 0u;
             record.Health.WasInUse &= error.Length == 0;
             if (Equals(record.CheckRequest, request))

@@ -25,7 +25,7 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
         BackupTarget target, string name, CancellationToken cancellationToken) =>
         (await ReadAsync(target, name, cancellationToken)).Complete;
 
-    /// <summary>All snapshots, of which the foreign and the damaged ones are marked.</summary>
+    /// <summary>All snapshots, of which the foreign, the damaged and the doubtful ones are marked.</summary>
     public async Task<SnapshotList> ReadAsync(BackupTarget target, string name, CancellationToken cancellationToken)
     {
         try
@@ -135,6 +135,7 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
         var damaged = BackupHealth.Of(view, name).DamagedIds;
         var marked = list.Complete.Select(snapshot => new BackupSnapshot(snapshot)
         {
+            Doubt = BackupDoubts.Of(snapshot),
             IsForeign = !eligible.Contains(snapshot.Id),
             IsDamaged = snapshot.IsDamaged || damaged.Any(id => id == snapshot.Id || id == snapshot.Contents?.FilesId),
         });

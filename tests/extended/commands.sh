@@ -35,7 +35,7 @@ rare_cases() {
     -class '*.BareHostTests' -class '*.FaultCampaignTests' -class '*.LogTests' -class '*.ComposeScriptTests' \
     -class '*.OffsiteBackupTests' -class '*.ServiceModeTests' -class '*.RenewalTests' \
     -class '*.KilledUpTests' -class '*.StackFailoverTests' -class '*.ConsoleTests' -class '*.StartupTests' \
-    -class '*.OverlayNetworkTests' -class '*.ComposeUpTests'
+    -class '*.OverlayNetworkTests' -class '*.ComposeUpTests' -class '*.BackupContentTests'
 }
 bind_backups() { end_to_end -showLiveOutput -class '*.BindBackupTests' -class '*.LostServerTests'; }
 offsite_backups() {
@@ -109,6 +109,7 @@ properties() {
     PROPERTY_SEEDS=random CsCheck_Iter=${CsCheck_Iter:-1000} "$bin/$project/release/$project" "${classes[@]}" ||
       status=1
   done
+  PLAN_SEEDS=20 "$bin/Agent.Tests/release/Agent.Tests" -class '*.IncrementalPlanTests' || status=1
   return "$status"
 }
 recordings() { "$bin"/Recordings/release/recordings run --client "$(command -v docker)"; }

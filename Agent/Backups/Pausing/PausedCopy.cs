@@ -16,6 +16,9 @@ internal sealed record StagedVolume(string Name, string Source, string Copy)
 
     /// <summary>The regular files of the copy.</summary>
     public long Files { get; set; }
+
+    /// <summary>Null while every pass compares all files.</summary>
+    public SettledFiles? Settled { get; set; }
 }
 
 /// <summary>Copies volumes as they are at one instant. Only the last pass needs a pause or a stop.</summary>
@@ -116,6 +119,11 @@ internal sealed class PausedCopy(
             await VolumeFiles.SyncAsync(disk);
         }
 
+        if (await SettleAsync(volumes))
+        {
+            await PassAsync(volumes, isFinal: false, claim, cancellationToken);
+        }
+
         var catchUp = time.GetTimestamp();
         await PassAsync(volumes, isFinal: false, claim, cancellationToken);
         var estimate = time.GetElapsedTime(catchUp);
@@ -139,10 +147,35 @@ internal sealed class PausedCopy(
 
         return pause;
 
-        Task FinalPassAsync(CancellationToken stop)
+        async Task FinalPassAsync(CancellationToken stop)
         {
             begin = time.GetUtcNow();
-            return PassAsync(volumes, isFinal: true, claim, stop);
+            await PassAsync(volumes, isFinal: true, claim, stop);
+            await AddJournalsAsync(volumes, stop);
+        }
+    }
+
+    // True if a volume has so many files that the pause must not compare them all.
+    private async Task<bool> SettleAsync(IReadOnlyList<StagedVolume> volumes)
+    {
+        foreach (var volume in volumes.Where(SettledFiles.Suit))
+        {
+            volume.Settled = new SettledFiles(time.GetUtcNow());
+            using var disk = VolumeFiles.OpenDirectory(volume.Source);
+            await VolumeFiles.SyncAsync(disk);
+        }
+
+        return volumes.Any(volume => volume.Settled is not null);
+    }
+
+    private async Task AddJournalsAsync(IReadOnlyList<StagedVolume> volumes, CancellationToken cancellationToken)
+    {
+        foreach (var volume in volumes.Where(volume => LocalMounts.IsBind(volume.Name)))
+        {
+            foreach (var writer in await containers.WritersAsync([volume.Name], cancellationToken))
+            {
+                await containers.AddJournalsAsync(writer.Id, volume, cancellationToken);
+            }
         }
     }
 
@@ -158,7 +191,13 @@ internal sealed class PausedCopy(
                 try
                 {
                     volume.Files = Mirror.Run(
-                        volume.Source, volume.Copy, isFinal, claim.Require, cancellationToken, volume.Skipped);
+                        volume.Source,
+                        volume.Copy,
+                        isFinal,
+                        claim.Require,
+                        cancellationToken,
+                        volume.Skipped,
+                        volume.Settled);
                 }
                 catch (Exception e) when (e is BackupException or IOException)
                 {

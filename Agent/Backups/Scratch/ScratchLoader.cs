@@ -65,7 +65,7 @@ internal sealed class ScratchLoader(
 
         async Task WatchAsync(string directory, CancellationToken stop)
         {
-            var size = VolumeDownloader.OwnBytesOf(command.Items[0].Snapshot);
+            var size = BackupDoubts.OwnBytesOf(command.Items[0].Snapshot);
             var files = await DownloadFilesAsync(command, reply, repository, directory, stop);
             using var claim = await volumes.Disks.ClaimAsync(directory, DiskUse.Staging, size, stop);
             var task = await containers.FindTaskAsync(command.TaskId, stop);

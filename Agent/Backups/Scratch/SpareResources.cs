@@ -19,7 +19,7 @@ internal static class SpareResources
             return;
         }
 
-        var needed = VolumeDownloader.OwnBytesOf(snapshot) * (snapshot.Mode == BackupMode.Command ? DumpExpansion : 1);
+        var needed = BackupDoubts.OwnBytesOf(snapshot) * (snapshot.Mode == BackupMode.Command ? DumpExpansion : 1);
         var reserve = DiskLimits.ReserveOf(DiskLimits.UseFor(DiskUse.Staging, needed, usage), usage.TotalBytes);
         Require("disk space", needed, disks.UnclaimedBytes(directory) - reserve);
     }

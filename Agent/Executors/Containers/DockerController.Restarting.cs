@@ -30,6 +30,8 @@ internal sealed partial class DockerController : IRestartableContainer
             container.State!.Health!.Status = "starting";
         }
 
+        // Without a restart policy it stays down, and a backup reads only the file on the host.
+        await BoundDatabases.KeepCommitsAsync(engine.Client, container, cancellationToken);
         NoteHealth(container);
         return ContainerObservations.Of(container);
     }

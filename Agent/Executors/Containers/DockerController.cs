@@ -177,6 +177,7 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
             // Before the next engine call, which fails if the container exited because the engine is shutting down.
             // A negative code is an aborted wait.
             overlay?.Leave();
+            await KeepCommitsAsync(cancellationToken);
         }
 
         if (code != 0)
@@ -200,6 +201,15 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
     {
         overlay?.Leave();
         return Task.CompletedTask;
+    }
+
+    private async Task KeepCommitsAsync(CancellationToken cancellationToken)
+    {
+        var bindsFiles = _spec.Mounts.Any(mount => mount is { Type: Contracts.Mount.Types.Type.Bind, Readonly: false });
+        if (bindsFiles && await InspectAsync(cancellationToken) is { } container)
+        {
+            await BoundDatabases.KeepCommitsAsync(engine.Client, container, cancellationToken);
+        }
     }
 
     private async Task<bool> IsInterruptedJobAsync(
@@ -249,6 +259,7 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
         var grace = GraceOf(timeout);
         await EndAsync(() => _containers.StopContainerAsync(
             id, new ContainerStopParameters { WaitBeforeKillSeconds = (uint)Math.Max(0, grace.TotalSeconds) }, cancellationToken));
+        await KeepCommitsAsync(cancellationToken);
     }
 
     public void KeepVolumes() => _keepsVolumes = true;

@@ -120,7 +120,14 @@ internal static class BackupListing
         return string.Join(": ", new[] { stage, restore.Error, restore.Note }.Where(part => part.Length > 0));
     }
 
-    /// <summary>What is doubtful about the last good backup.</summary>
+    /// <summary>Null unless the last backup is doubtful.</summary>
+    public static string? DoubtOf(BackupInfo backup) =>
+        backup.Status.LastGood?.Snapshot is { Doubt: not BackupDoubt.None } last
+            ? $"the backup is doubtful, because {BackupDoubts.Describe(last.Doubt)}; "
+                + $"if the content is right, run \"swarmctl backup accept {NameOf(backup)}\""
+            : null;
+
+    /// <summary>What the user should know about the last backup.</summary>
     public static IEnumerable<string> WarningsOf(BackupRecord status)
     {
         if (status.Warning.Length > 0)
@@ -171,6 +178,7 @@ internal static class BackupListing
         { IsDamaged: true } => "damaged",
         { IsForeign: true } => "by another swarm",
         { IsReplaced: true } => "replaced by a restore",
+        { Doubt: not BackupDoubt.None } => "doubtful",
         { NestedVolumes.Count: > 0, KeptUntil: { } until } => $"incomplete, kept until {Text.Time(until)}",
         { NestedVolumes.Count: > 0 } => "incomplete",
         { HasShrunk: true, KeptUntil: { } until } => $"shrunk, kept until {Text.Time(until)}",
@@ -211,6 +219,7 @@ internal static class BackupListing
         { Status.Health.IsSuspect: true } => "needs a check",
         { Status: { Health: { } health, LastGood.Snapshot.Id: var id } }
             when health.DamagedIds.Contains(id) || health.UnreadableIds.Contains(id) => "damaged",
+        { Status.LastGood.Snapshot.Doubt: not BackupDoubt.None } => "doubtful",
         { Status.LastGood.Drop: not null } => "shrunk",
         { Status.LastGood.Dump.PipelineWarning.Length: > 0 } => "unchecked pipeline",
         { Status.LastGood.Snapshot.NestedVolumes.Count: > 0 } => "incomplete",
@@ -259,6 +268,11 @@ internal static class BackupListing
         {
             var retry = status.RetryAt is null ? "" : $" (next attempt at {Text.Time(status.RetryAt)})";
             yield return $"{title}: failed: {status.Error}{retry}";
+        }
+
+        if (DoubtOf(backup) is { } doubt)
+        {
+            yield return $"{title}: {doubt}";
         }
 
         if (status.VerifyError.Length > 0)

@@ -30,7 +30,7 @@ internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
         foreach (var backup in backups)
         {
             var title = BackupListing.TitleOf(backup);
-            var error = backup.Exclusion.Length > 0 ? backup.Exclusion : backup.Status.Error;
+            var error = backup.Exclusion.Length > 0 ? ErrorOfExcluded(backup) : backup.Status.Error;
             if (error.Length > 0)
             {
                 failures.Add($"{title}: {error}");
@@ -38,6 +38,10 @@ internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
             else if (backup.Status.LastGood is null)
             {
                 failures.Add($"{title}: no backup was made");
+            }
+            else if (BackupListing.DoubtOf(backup) is { } doubt)
+            {
+                failures.Add($"{title}: {doubt}");
             }
 
             var warnings = error.Length > 0 ? [] : BackupListing.WarningsOf(backup.Status);
@@ -80,6 +84,10 @@ internal sealed class BackupWait(GlobalOptions globals, ParseResult result)
             return !backups.Exists(IsPending);
         }
     }
+
+    private static string ErrorOfExcluded(BackupInfo backup) =>
+        $"it is not backed up, because {backup.Exclusion}; follow the remedy in \"swarmctl status\", "
+        + $"or add \"{backup.Volume}=off\" to its service's label {BackupNames.ModeLabel}";
 
     private bool IsPending(BackupInfo backup)
     {

@@ -18,6 +18,7 @@ internal static class OffsiteBackupCommands
             Disable(globals),
             List(globals),
             Run(globals),
+            Accept(globals),
             new ProjectRestoreCommand(globals).Create(),
             SetAsideCommands.Undo(globals),
             SetAsideCommands.Discard(globals),
@@ -42,7 +43,7 @@ internal static class OffsiteBackupCommands
         var target = new TargetFlags();
         var settings = new SettingsFlags();
         var detach = DetachOption();
-        var command = new Command("enable", "Turn on scheduled backups to a target, and make a trial run");
+        var command = new Command("enable", "Turn on backups, or change the given settings, and make a trial run");
         target.AddTo(command);
         settings.AddTo(command);
         command.Add(detach);
@@ -50,6 +51,7 @@ internal static class OffsiteBackupCommands
         {
             var request = new EnableBackupsRequest { Settings = settings.Read(result) };
             request.ExplicitRetention = settings.ReadExplicit(result);
+            request.Omitted = settings.ReadOmitted(result);
             try
             {
                 var (access, password) = target.Read(result);
@@ -62,12 +64,7 @@ internal static class OffsiteBackupCommands
             }
 
             var client = Connect(globals, result);
-            var present = await client.ListBackupsAsync(new ListBackupsRequest(), cancellationToken: cancellationToken);
-            var warnings = present.Settings is null
-                ? []
-                : settings.Reconcile(result, request.Settings, present.Settings, present.GuardsRetention);
             var run = await client.EnableBackupsAsync(request, cancellationToken: cancellationToken);
-            StackReport.Warn(globals, warnings);
             var output = globals.IsJson(result) ? globals.Error : globals.Output;
             await output.WriteLineAsync($"Backups to {request.Access.Url} are enabled.");
             await output.WriteLineAsync(
@@ -149,6 +146,24 @@ internal static class OffsiteBackupCommands
             var client = Connect(globals, result);
             var request = new RunBackupsRequest { Names = { result.GetValue(names) ?? [] } };
             var run = await client.RunBackupsAsync(request, cancellationToken: cancellationToken);
+            await FinishAsync(globals, result, run, result.GetValue(detach), "", cancellationToken);
+        });
+        return command;
+    }
+
+    private static Command Accept(GlobalOptions globals)
+    {
+        var names = new Argument<string[]>("NAME")
+        {
+            Description = "a volume or bind mount whose last backup is doubtful",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var detach = DetachOption();
+        var command = new Command("accept", "Accept doubtful content as right, and back it up") { names, detach };
+        command.SetAction(async (result, cancellationToken) =>
+        {
+            var request = new RunBackupsRequest { Names = { result.GetValue(names)! }, AcceptsDoubtful = true };
+            var run = await Connect(globals, result).RunBackupsAsync(request, cancellationToken: cancellationToken);
             await FinishAsync(globals, result, run, result.GetValue(detach), "", cancellationToken);
         });
         return command;

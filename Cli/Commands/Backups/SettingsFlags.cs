@@ -1,6 +1,5 @@
 using System.CommandLine;
 using SwarmOrleans.Cli.Flags;
-using SwarmOrleans.Cli.Output;
 using SwarmOrleans.Cli.Platform;
 using SwarmOrleans.Contracts;
 
@@ -33,8 +32,7 @@ internal sealed class SettingsFlags
 
     private readonly Option<bool?> _bindMounts = new("--bind-mounts")
     {
-        Description = "back up the files that projects bind, and warn of data without a backup; "
-            + "on if backups were off, otherwise unchanged by default",
+        Description = "back up the files that services bind; on if backups were off, otherwise unchanged by default",
     };
 
     private readonly Option<bool?> _continuous = new("--continuous")
@@ -96,40 +94,13 @@ internal sealed class SettingsFlags
         Monthly = SpecFlags.IsGiven(result, _monthly),
     };
 
-    /// <summary>Keeps an omitted flag from shortening the retention if the manager is too old to guard it.</summary>
-    /// <returns>A warning for each setting that an omitted flag changes, or leaves above its default.</returns>
-    public List<string> Reconcile(ParseResult result, BackupSettings next, BackupSettings present, bool isGuarded)
+    public OmittedSettings ReadOmitted(ParseResult result) => new()
     {
-        var warnings = new List<string>();
-        next.KeepLast = Retain(_last, next.KeepLast, present.KeepLast);
-        next.KeepDaily = Retain(_daily, next.KeepDaily, present.KeepDaily);
-        next.KeepWeekly = Retain(_weekly, next.KeepWeekly, present.KeepWeekly);
-        next.KeepMonthly = Retain(_monthly, next.KeepMonthly, present.KeepMonthly);
-        NoteReset(_schedule, next.Schedule, present.Schedule);
-        NoteReset(_timeZone, next.TimeZone, present.TimeZone);
-        NoteReset(_checkSchedule, next.CheckSchedule, present.CheckSchedule);
-        NoteReset(_pauseLimit, Text.Span(next.PauseLimit), Text.Span(present.PauseLimit ?? next.PauseLimit));
-        return warnings;
-
-        uint Retain(Option option, uint wanted, uint kept)
-        {
-            if (isGuarded || SpecFlags.IsGiven(result, option) || wanted >= kept)
-            {
-                return wanted;
-            }
-
-            warnings.Add($"{option.Name} stays at {kept}; give the flag to keep fewer backups");
-            return kept;
-        }
-
-        void NoteReset(Option option, string wanted, string former)
-        {
-            if (!SpecFlags.IsGiven(result, option) && wanted != former)
-            {
-                warnings.Add($"{option.Name} was \"{former}\", and has its default again");
-            }
-        }
-    }
+        Schedule = !SpecFlags.IsGiven(result, _schedule),
+        TimeZone = !SpecFlags.IsGiven(result, _timeZone),
+        CheckSchedule = !SpecFlags.IsGiven(result, _checkSchedule),
+        PauseLimit = !SpecFlags.IsGiven(result, _pauseLimit),
+    };
 
     private BackupSettings ReadValues(ParseResult result) => new()
     {

@@ -11,6 +11,7 @@ internal static class ProblemKinds
     public const string ManagerLocked = "manager-locked";
     public const string ManagerDegraded = "manager-degraded";
     public const string PromotionIncomplete = "promotion-incomplete";
+    public const string BackupDoubtful = "backup-doubtful";
     public const string BackupFailed = "backup-failed";
     public const string BackupDamaged = "backup-damaged";
     public const string BackupConflict = "backup-conflict";

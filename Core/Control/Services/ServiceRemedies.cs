@@ -108,7 +108,8 @@ internal sealed class ServiceRemedies(StoreView view, Service service)
 
         // A release that has failed offers the way back in a problem of its own.
         var goBack = ReleaseProblems.GoBack(view, ProblemObjects.StackOf(service), IsBeingReleased, now);
-        return new(causes, hasEnded ? fix.Then("start it", Start) : fix, goBack);
+        var restores = DoubtProblems.RestoresFor(view, service);
+        return new(causes, [hasEnded ? fix.Then("start it", Start) : fix, goBack, .. restores]);
     }
 
     public Remedy[] OfPausedUpdate()

@@ -46,7 +46,8 @@ public sealed record ProjectBackup(Timestamp? Time, string Note)
     }
 
     private static bool HasFailed(BackupRecord? record) =>
-        record is { Error.Length: > 0 } or { VerifyError.Length: > 0 } or { LoadError.Length: > 0 };
+        record is { Error.Length: > 0 } or { VerifyError.Length: > 0 } or { LoadError.Length: > 0 }
+            or { LastGood.Snapshot.Doubt: not BackupDoubt.None };
 
     // The recovery point skips backups that are damaged or do not load. It also counts WAL, which is no backup.
     private static Timestamp? TimeOf(StoreView view, BackupUnit unit, DateTimeOffset now)

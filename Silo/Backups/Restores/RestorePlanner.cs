@@ -103,6 +103,11 @@ internal sealed class RestorePlanner(
     {
         var view = await store.ViewAsync(cancellationToken);
         BackupWrites.TargetIn(view);
+        request = new RestoreFromBackupRequest(request)
+        {
+            Volume = BindUnits.PathOr(view, request.Volume),
+            BackupOf = BindUnits.PathOr(view, request.BackupOf),
+        };
         var wish = RestoreWish.Of(request, time.GetUtcNow());
         var homes = view.LocalVolumes.ClaimsOf(request.Volume).Select(claim => claim.NodeId);
         await silent.WaitAsync(request.NodeId.Length > 0 ? homes : [], cancellationToken);

@@ -59,6 +59,12 @@ internal sealed class FakeContainers : IBackupContainers, IWatchdogLauncher, IWa
         return Task.CompletedTask;
     }
 
+    public Task AddJournalsAsync(string id, StagedVolume volume, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public Task<IReadOnlyList<string>> ProcessesAsync(string id, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([]);
+
     public Task<ContainerInspectResponse?> InspectTaskAsync(string taskId, CancellationToken cancellationToken) =>
         Task.FromResult<ContainerInspectResponse?>(new ContainerInspectResponse());
 

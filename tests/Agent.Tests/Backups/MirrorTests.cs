@@ -93,5 +93,35 @@ public sealed class MirrorTests : IAsyncDisposable
         return output;
     }
 
-    private long Pass() => Mirror.Run(Source, Copy, isFinal: true, _ => { }, Stop);
+    [Theory]
+    [InlineData(0, "echo new >a/f; touch -d 2001-01-01 a/f")]
+    [InlineData(60, "mv a c; mv b a; mv c b")]
+    [InlineData(60, "rm a/f; echo 1 >a/g; echo longer >b/f")]
+    public async Task PassThatSkipsSettledFiles_MissesNoChange(int secondsAhead, string change)
+    {
+        await ShellAsync(Source, "mkdir a b; echo one >a/f; echo two >b/f; touch -d 2001-01-01 a/f b/f");
+        var settled = new SettledFiles(DateTimeOffset.UtcNow.AddSeconds(secondsAhead));
+        Pass(settled);
+
+        await ShellAsync(Source, change);
+
+        Assert.Equal(2, Pass(settled));
+        Assert.Equal(await ShellAsync(Source, Listing), await ShellAsync(Copy, Listing));
+    }
+
+    [Fact]
+    public async Task SettledFile_IsNotReadAgain()
+    {
+        await ShellAsync(Source, "echo one >f");
+        var settled = new SettledFiles(DateTimeOffset.UtcNow.AddMinutes(1));
+        Pass(settled);
+        await ShellAsync(Copy, $"echo two >f; touch -r {Source}/f f");
+
+        Pass(settled);
+
+        Assert.Equal("two\n", await ShellAsync(Copy, "cat f"));
+    }
+
+    private long Pass(SettledFiles? settled = null) =>
+        Mirror.Run(Source, Copy, isFinal: true, _ => { }, Stop, settled: settled);
 }

@@ -102,7 +102,7 @@ public sealed class BindSiteTests : IDisposable
         Write($"{_root}/data/a/share/rows", "2");
 
         Assert.Equal(1, Mirror.Run($"{_root}/data/rows", $"{_root}/copy/file", true, _ => { }, Stop));
-        Assert.Equal(1, Mirror.Run($"{_root}/data", $"{_root}/copy/tree", true, _ => { }, Stop, "a/share"));
+        Assert.Equal(1, Mirror.Run($"{_root}/data", $"{_root}/copy/tree", true, _ => { }, Stop, ["a/share"]));
 
         Assert.Equal("file=1 tree/rows=1", FilesIn("copy"));
     }

@@ -9,9 +9,26 @@ public sealed class RepositoryLockTests
     [InlineData("m1.example.com", "true", true)]
     public void Lock_HasItsHostWithoutADomain(string hostname, string exclusive, bool isExclusive)
     {
-        var output = $$"""{"time":"2027-01-08T13:32:56Z","exclusive":{{exclusive}},"hostname":"{{hostname}}"}""";
+        var output =
+            $$"""{"time":"1970-01-01T00:00:00Z","exclusive":{{exclusive}},"hostname":"{{hostname}}","pid":7}""";
 
-        Assert.Equal(new RepositoryLock("m1", isExclusive), ResticOutput.LockOf(output));
+        var expected = new RepositoryLock("m1", isExclusive) { ProcessId = 7, Time = DateTimeOffset.UnixEpoch };
+        Assert.Equal(expected, ResticOutput.LockOf(output));
+    }
+
+    [Theory]
+    [InlineData(true, 0, true)]
+    [InlineData(false, 29, false)]
+    [InlineData(false, 31, true)]
+    public void Lock_IsStale_OnceItHasExpired_OrItsProcessIsNoRestic(bool isOfThisMachine, int minutes, bool isStale)
+    {
+        var held = new RepositoryLock(isOfThisMachine ? Environment.MachineName : "elsewhere", IsExclusive: true)
+        {
+            ProcessId = Environment.ProcessId,
+            Time = DateTimeOffset.UnixEpoch,
+        };
+
+        Assert.Equal(isStale, ResticLocks.IsStale(held, held.Time.AddMinutes(minutes)));
     }
 
     [Theory]

@@ -146,6 +146,19 @@ public sealed class ResticOutputTests
         Assert.Equal((isFull, !isFull), (errors.IsRetryingInVain, failure.IsAboutRepository));
     }
 
+    [Theory]
+    [InlineData("Cannot download file, download bandwidth or transaction (Class B) cap exceeded.", true)]
+    [InlineData("Access Denied.", false)]
+    public void RefusedRead_IsNoDamage(string answer, bool isOverLimit)
+    {
+        var errors = ErrorsOf($"Load(<data/1a>, 10, 0) failed: {answer}", "Fatal: repository contains errors");
+
+        var failure = errors.ToException(1);
+
+        Assert.Equal((ResticError.Unreachable, false), (failure.Error, failure.IsAboutRepository));
+        Assert.Equal(isOverLimit, failure.IsOverLimit);
+    }
+
     private static ResticErrors ErrorsOf(params string[] lines)
     {
         var access = new TargetAccess { Environment = { ["AWS_SECRET_ACCESS_KEY"] = "hunter2" } };

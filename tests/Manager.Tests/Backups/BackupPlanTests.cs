@@ -74,10 +74,10 @@ public sealed class BackupPlanTests
         var now = _world.View.Find<BackupRecord>(BackupNames.State)!.Meta.UpdatedAt.ToDateTimeOffset();
         var job = Assert.Single(Next(now, running: []));
 
-        Assert.Equal(["data", "wal"], job.Select(unit => unit.Volume));
+        Assert.Equal(["/srv/logs", "data", "wal"], job.Select(unit => unit.Volume));
         job.ForEach(unit => End(unit, now, Good(now)));
         Assert.Equal(BackupNames.State, Assert.Single(Assert.Single(Next(now, running: []))).Id);
-        Assert.Contains("it is a bind mount", Assert.Single(Problems(now), p => p.Contains("no-backup")));
+        Assert.DoesNotContain(Problems(now), problem => problem.Contains("no-backup"));
     }
 
     [Fact]

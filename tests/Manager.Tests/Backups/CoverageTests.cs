@@ -6,6 +6,7 @@ using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Nodes;
 using SwarmOrleans.Control.Problems;
 using SwarmOrleans.Store;
+using SwarmOrleans.Testing;
 using SwarmOrleans.Tests.Unit.Silo.LocalVolumes;
 using static SwarmOrleans.Tests.Unit.Silo.OffsiteBackups.BoundProject;
 using Severity = SwarmOrleans.Contracts.Problem.Types.Severity;
@@ -30,7 +31,7 @@ public sealed class CoverageTests
     [InlineData("/shop /shop/data /shop/conf:ro", "live,/m1=stop", "/shop=Stop")]
     [InlineData("/shop /shop/data /shop/conf:ro", "/m0=off", "/shop/conf=Live /shop/data=Pause /shop=OptedOut")]
     [InlineData("/shop:ro /shop/conf:ro /shop/data", "", "/shop/data=Pause /shop=Live")]
-    [InlineData("/shopping /shop/../srv /opt:ro", "pause", "/shopping=OutsideProject /srv=OutsideProject")]
+    [InlineData("/shopping /shop/../srv /opt:ro", "pause", "/shopping=Pause /srv=Pause")]
     [InlineData("/srv /opt:ro", "/srv=live,/m1=pause", "/opt=Live /srv=Live")]
     [InlineData("/ /run/docker.sock /shop/app.sock /dev/shm /var/lib/docker/volumes /etc/localtime:ro", "", "")]
     [InlineData("data /shop/init", "command", "/shop/init=Pause data=Command")]
@@ -134,9 +135,6 @@ public sealed class CoverageTests
     }
 
     [Theory]
-    [InlineData(BackupGap.OutsideProject, "/srv", Severity.Warning)]
-    [InlineData(BackupGap.GlobalService, "/shop/data", Severity.Warning)]
-    [InlineData(BackupGap.GlobalService, "data", Severity.Warning)]
     [InlineData(BackupGap.DriverOptions, "data", Severity.Warning)]
     [InlineData(BackupGap.UnstableName, "data-{{.Node.ID}}", Severity.Warning)]
     [InlineData(BackupGap.NoAffinity, "data", Severity.Advice)]
@@ -147,10 +145,6 @@ public sealed class CoverageTests
         var mount = spec.Task.Container.Mounts[0];
         switch (gap)
         {
-            case BackupGap.GlobalService:
-                spec.Global = new GlobalService();
-                spec.Task.Placement.VolumeAffinity = VolumeAffinity.Default;
-                break;
             case BackupGap.DriverOptions:
                 mount.VolumeOptions = new() { DriverConfig = new Driver { Options = { ["type"] = "ext4" } } };
                 break;
@@ -166,6 +160,8 @@ public sealed class CoverageTests
 
         Assert.Equal(gap, Assert.Single(Units).Gap);
         Assert.Equal(severity, Assert.Single(Gaps).Severity);
+        var awaited = await new BackupWrites(_world.Store).RequestAsync([], Stop);
+        Assert.Equal(severity == Severity.Warning, awaited.Contains(Units[0].Id));
         Assert.Contains(Gaps[0].Remedies, remedy => remedy.Text.Contains($"\"{source}=off\""));
         await _world.UpdateAsync("web", next => next.Annotations.Labels[BackupNames.ModeLabel] = $"{source}=off");
         Assert.Empty(Gaps);
@@ -188,19 +184,64 @@ public sealed class CoverageTests
     }
 
     [Fact]
-    public async Task SwarmWithEarlierBackups_GetsAdvice_UntilItOptsIn()
+    public async Task BindMounts_AreLeftOut_OnlyWhileTheUserHasTurnedThemOff()
     {
         var earlier = new BackupTarget { Id = BackupTarget.RowId, Access = new(), Settings = new() };
         _world.Commit(new StoreTransaction().Create(earlier));
         await DeployAsync(Spec("web", "/shop/site.conf:ro /srv"));
-        Assert.Equal([Severity.Advice, Severity.Advice], Gaps.Select(gap => gap.Severity));
-        Assert.All(Gaps, gap => Assert.Contains("--bind-mounts", gap.Remedies.First().Text));
+        Assert.Empty(Gaps);
 
-        await EnableAsync(new BackupSettings { BindMounts = true });
+        await EnableAsync(new BackupSettings { BindMounts = false });
         await EnableAsync(new BackupSettings());
 
-        Assert.Equal(Severity.Warning, Assert.Single(Gaps).Severity);
-        Assert.Equal("/srv", Gaps[0].Subject.Name);
+        Assert.Equal([Severity.Advice, Severity.Advice], Gaps.Select(gap => gap.Severity));
+        Assert.All(Gaps, gap => Assert.Contains("--bind-mounts", gap.Remedies.First().Text));
+    }
+
+    [Theory]
+    [Covers("BAK-131")]
+    [InlineData("/srv", "", 0, true)]
+    [InlineData("/srv", "", 1, false)]
+    [InlineData("/srv", "/srv=live", 0, false)]
+    [InlineData("/shop/data", "", 0, false)]
+    [InlineData("data", "", 0, false)]
+    public async Task FirstBackup_OfAPathThatNobodyAskedFor_IsLimited(
+        string mount, string label, int earlier, bool isLimited)
+    {
+        await DeployAsync(Spec("web", mount, label));
+        var item = new BackupItem { Snapshot = new() };
+
+        BackupExpectations.Apply(item, _world.View, Units[0], [.. Enumerable.Repeat(item.Snapshot, earlier)], default);
+
+        Assert.Equal(isLimited ? 10L << 30 : 0, item.MaxBytes);
+    }
+
+    [Theory]
+    [InlineData("", BackupGap.NoData)]
+    [InlineData("/srv=pause", BackupGap.None)]
+    public async Task ScratchPathOutsideTheProject_IsSkipped_UnlessALabelNamesIt(string label, BackupGap gap)
+    {
+        var spec = Spec("web", "/srv", label);
+        spec.Task.Container.Mounts[0].Target = "/app/cache";
+
+        await DeployAsync(spec);
+
+        Assert.Equal(gap, Assert.Single(Units).Gap);
+        Assert.Empty(Gaps);
+    }
+
+    [Fact]
+    public async Task VolumeOnADataDisk_IsBackedUpAsItsDirectory()
+    {
+        var spec = Spec("web", "data");
+        var driver = new Driver { Options = { ["type"] = "none", ["o"] = "bind", ["device"] = "/mnt/disk/db/" } };
+        spec.Task.Container.Mounts[0].VolumeOptions = new() { DriverConfig = driver };
+
+        await DeployAsync(spec);
+
+        var unit = Assert.Single(Units);
+        Assert.Equal(("/mnt/disk/db", BackupGap.None), (unit.Volume, unit.Gap));
+        Assert.Equal([unit.Id], await new BackupWrites(_world.Store).RequestAsync(["data"], Stop));
     }
 
     [Fact]

@@ -15,14 +15,14 @@ public enum BackupGap
     /// <summary>A bind mount that would be backed up if the swarm's settings included bind mounts.</summary>
     BindMountsOff,
 
-    /// <summary>A bind mount outside its project's directory that no label names.</summary>
-    OutsideProject,
+    /// <summary>A socket, or a scratch path outside its project's directory that no label names.</summary>
+    NoData,
 
-    /// <summary>A local volume with driver options.</summary>
+    /// <summary>A bind mount on a file system that several machines mount, which no label names.</summary>
+    SharedFileSystem,
+
+    /// <summary>A local volume whose driver options name a block device, and no directory.</summary>
     DriverOptions,
-
-    /// <summary>Local data of a global service.</summary>
-    GlobalService,
 
     /// <summary>Its name depends on the node or the task.</summary>
     UnstableName,

@@ -21,7 +21,7 @@ public sealed record BackupUnit(string Id, string Repository)
 
     /// <summary>
     /// The claims on the volume, or on the path and below it. The first one's service has chosen the mode. Those of a
-    /// read-only bind mount only name its slots, and are not stored.
+    /// read-only bind mount and of a global service only name its slots, and are not stored.
     /// </summary>
     public IReadOnlyList<VolumeClaim> Claims { get; init; } = [];
 
@@ -43,8 +43,21 @@ public sealed record BackupUnit(string Id, string Repository)
     /// <summary>The sources of other bind mounts that are a part of it.</summary>
     public IReadOnlyList<string> NestedPaths { get; init; } = [];
 
+    /// <summary>The named volumes that stand for its path, or for one below it, through the option o=bind.</summary>
+    public IEnumerable<string> BoundVolumes =>
+        Claims.Select(claim => claim.Volume).Where(name => Bind is not null && !LocalMounts.IsBind(name)).Distinct();
+
+    /// <summary>It is one node's data of a global service, which belongs on no other node.</summary>
+    public bool IsPerNode => Claims is [var first, ..] && GlobalMounts.IsOfNode(first.Id);
+
+    /// <summary>It is a path outside its project's directory, and no label has asked for its backups.</summary>
+    public bool IsUnasked { get; init; }
+
     /// <summary>Why it is not backed up.</summary>
     public BackupGap Gap { get; init; }
+
+    /// <summary>It is local data that cannot be backed up, and that has not opted out.</summary>
+    public bool FailsRuns => Gap is BackupGap.DriverOptions or BackupGap.UnstableName;
 
     /// <summary>The cause of <see cref="BackupGap.NotStreamed"/>.</summary>
     public string Refusal { get; init; } = "";
@@ -54,10 +67,10 @@ public sealed record BackupUnit(string Id, string Repository)
     {
         BackupGap.OptedOut => $"its service has the label {BackupNames.ModeLabel}=off",
         BackupGap.Unmounted => "no service mounts it",
-        BackupGap.BindMountsOff => "it is a bind mount, and backups were enabled without --bind-mounts",
-        BackupGap.OutsideProject => "it is a bind mount outside a project directory",
+        BackupGap.BindMountsOff => "it is a bind mount, and backups were enabled with --bind-mounts=false",
+        BackupGap.NoData => "it is a socket or a scratch path",
+        BackupGap.SharedFileSystem => "it is on a network file system",
         BackupGap.DriverOptions => "it has driver options",
-        BackupGap.GlobalService => "it belongs to a global service",
         BackupGap.UnstableName => "its name depends on the node or the task",
         BackupGap.NoAffinity => "its service has the volume affinity none",
         BackupGap.ClusterVolume => "it is a cluster volume",

@@ -2,7 +2,6 @@ using System.Globalization;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Store;
-using Role = SwarmOrleans.Contracts.VolumeClaim.Types.Role;
 
 namespace SwarmOrleans.Control.Backups;
 
@@ -19,11 +18,12 @@ public static class BackupUnits
             units.Add(new BackupUnit(BackupNames.Images, BackupNames.Images) { Owner = clusterId });
         }
 
-        var volumes = view.All<VolumeClaim>()
-            .Where(claim => claim.Role != Role.Unpinned && !LocalMounts.IsBind(claim.Volume))
-            .GroupBy(claim => (claim.NodeId, claim.Volume))
-            .Select(claims => OfClaims(view, [.. claims]))
-            .Concat(BindUnits.Of(view))
+        var users = MountUser.AllIn(view);
+        var volumes = users
+            .Where(user => !LocalMounts.IsBind(user.Source))
+            .GroupBy(user => (user.Claim.NodeId, user.Source))
+            .Select(group => OfUsers(view, group))
+            .Concat(BindUnits.Of(view, users))
             .ToList();
         var unclaimed = UnclaimedUnits.Of(view, volumes);
         units.AddRange(volumes.Concat(unclaimed).OrderBy(unit => unit.Id, StringComparer.Ordinal));
@@ -50,16 +50,21 @@ public static class BackupUnits
         return BackupNames.RepositoryOf(volume);
     }
 
-    /// <summary>The host of the snapshots that are made for a claim's slot.</summary>
+    /// <summary>The host of the snapshots that are made for a claim's slot, or for a global service's node.</summary>
     public static string OwnerOf(VolumeClaim claim)
     {
-        return string.Create(CultureInfo.InvariantCulture, $"{claim.Service}.{claim.Slot}");
+        return GlobalMounts.IsOfNode(claim.Id)
+            ? $"{claim.Service}.{claim.NodeId}"
+            : string.Create(CultureInfo.InvariantCulture, $"{claim.Service}.{claim.Slot}");
     }
 
     /// <summary>The unit of the claims on one node's copy of a named volume.</summary>
-    public static BackupUnit OfClaims(StoreView view, IReadOnlyList<VolumeClaim> claims)
+    public static BackupUnit OfClaims(StoreView view, IReadOnlyList<VolumeClaim> claims) =>
+        OfUsers(view, claims.Select(claim => MountUser.Of(view, claim)));
+
+    private static BackupUnit OfUsers(StoreView view, IEnumerable<MountUser> all)
     {
-        var users = MountUser.InOrder(claims.Select(claim => MountUser.Of(view, claim)));
+        var users = MountUser.InOrder(all);
         var first = users[0];
 
         // A sidecar that opts out must not end the backups of the database whose volume it shares.
@@ -106,7 +111,7 @@ public static class BackupUnits
             return BackupGap.OptedOut;
         }
 
-        if (user.Mount?.VolumeOptions?.DriverConfig?.Options.Count > 0)
+        if (user.Mount?.VolumeOptions?.DriverConfig?.Options.Count > 0 && !LocalMounts.IsBind(user.Source))
         {
             return BackupGap.DriverOptions;
         }

@@ -23,10 +23,13 @@ internal static class BindMounts
     public static IEnumerable<Mount> Of(ServiceSpec spec) =>
         (spec.Task?.Container?.Mounts ?? []).Where(m => m.Type == Mount.Types.Type.Bind && IsData(m.Source));
 
-    /// <summary>The slots that write to a path, or that did.</summary>
-    public static IEnumerable<MountUser> WritersIn(StoreView view) => view.All<VolumeClaim>()
-        .Where(claim => claim.Role != Role.Unpinned && IsData(claim.Volume))
-        .Select(claim => MountUser.Of(view, claim));
+    /// <summary>Whether the settings include bind mounts. Targets of old versions have no value.</summary>
+    public static bool CoversBindMounts(this BackupSettings? settings) =>
+        settings is not { HasBindMounts: true, BindMounts: false };
+
+    /// <summary>Those of the users that write to a path, or that did.</summary>
+    public static IEnumerable<MountUser> WritersAmong(IEnumerable<MountUser> users) =>
+        users.Where(user => IsData(user.Source));
 
     /// <summary>The slots that only read a path. They have no claims, so each gets one that is not stored.</summary>
     public static IEnumerable<MountUser> ReadersIn(StoreView view)
@@ -56,18 +59,50 @@ internal static class BindMounts
         }
     }
 
-    /// <summary>Whether the source is in its project's directory, or a label names it.</summary>
-    public static bool IsCovered(StoreView view, MountUser user)
+    /// <summary>Why the source is not backed up for the sake of this user.</summary>
+    public static BackupGap GapOf(StoreView view, MountUser user)
     {
-        if (user is not { Service: { } service, Mount: { } mount, Mode: not BackupMode.Off })
+        if (user is not { Service: { } service, Mount: { } mount })
+        {
+            return BackupGap.Unmounted;
+        }
+
+        var observed = view.LocalVolumes.Copy(user.Claim.NodeId, user.Claim.Volume)?.Source;
+        if (user.Mode == BackupMode.Off || observed is { IsSpecial: true })
+        {
+            return user.Mode == BackupMode.Off ? BackupGap.OptedOut : BackupGap.NoData;
+        }
+
+        if (mount is { Readonly: true, Type: Mount.Types.Type.Bind })
+        {
+            var isOnEveryNode = service.IsPerNode() && ProjectPins.NodeOf(service) is null;
+            return !isOnEveryNode && IsAskedFor(view, user) ? BackupGap.None : BackupGap.NoData;
+        }
+
+        if (IsAskedFor(view, user))
+        {
+            return BackupGap.None;
+        }
+
+        if (DataMounts.IsScratch(mount.Target))
+        {
+            return BackupGap.NoData;
+        }
+
+        return observed is { IsShared: true } ? BackupGap.SharedFileSystem : BackupGap.None;
+    }
+
+    /// <summary>Whether the source is in its project's directory, or a label names it.</summary>
+    public static bool IsAskedFor(StoreView view, MountUser user)
+    {
+        if (user is not { Service: { } service, Mount: { } mount })
         {
             return false;
         }
 
         var isInProject = ProjectPins.DirectoryOf(view, service) is { } directory
             && MountFacts.IsWithin(user.Source, directory);
-        var isOnEveryNode = service.IsPerNode() && ProjectPins.NodeOf(service) is null;
-        return !isOnEveryNode && (isInProject || BackupLabels.IsNamed(service.ActiveSpec(), mount));
+        return isInProject || BackupLabels.IsNamed(service.ActiveSpec(), mount);
     }
 
     private static bool IsData(string source)

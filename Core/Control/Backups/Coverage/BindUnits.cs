@@ -13,9 +13,16 @@ namespace SwarmOrleans.Control.Backups;
 public static class BindUnits
 {
     /// <summary>The units of all nodes, also those that are not backed up.</summary>
-    public static List<BackupUnit> Of(StoreView view)
+    public static List<BackupUnit> Of(StoreView view) => Of(view, MountUser.AllIn(view));
+
+    /// <summary>The path that a named volume's options bind; the name itself for any other.</summary>
+    public static string PathOr(StoreView view, string name) =>
+        view.LocalVolumes.ClaimsOf(name).Select(claim => MountUser.Of(view, claim).Source)
+            .FirstOrDefault(LocalMounts.IsBind, name);
+
+    internal static List<BackupUnit> Of(StoreView view, List<MountUser> users)
     {
-        var writers = BindMounts.WritersIn(view).ToLookup(user => user.Claim.NodeId);
+        var writers = BindMounts.WritersAmong(users).ToLookup(user => user.Claim.NodeId);
         var readers = BindMounts.ReadersIn(view).ToLookup(user => user.Claim.NodeId);
         var units = new List<BackupUnit>();
         foreach (var nodeId in writers.Concat(readers).Select(node => node.Key).Distinct())
@@ -23,7 +30,7 @@ public static class BindUnits
             units.AddRange(OnNode(view, MountUser.InOrder(writers[nodeId]), MountUser.InOrder(readers[nodeId])));
         }
 
-        var isOff = view.Find<BackupTarget>(BackupTarget.RowId) is { Settings.BindMounts: false };
+        var isOff = !(view.Find<BackupTarget>(BackupTarget.RowId)?.Settings).CoversBindMounts();
         return units.ConvertAll(u => isOff && u.Gap == BackupGap.None ? u with { Gap = BackupGap.BindMountsOff } : u);
     }
 
@@ -66,7 +73,7 @@ public static class BindUnits
             return null;
         }
 
-        var spelling = unit.Claims.FirstOrDefault(claim => LocalMounts.Normalize(claim.Volume) == unit.Volume)?.Volume;
+        var spelling = unit.Claims.FirstOrDefault(claim => MountUser.Of(view, claim).Source == unit.Volume)?.Volume;
         return new BindSource(unit.Bind)
         {
             IsBoundHere = nodeId == unit.NodeId,
@@ -85,14 +92,16 @@ public static class BindUnits
     {
         var units = new List<BackupUnit>();
         var written = writers.Where(user => user.Mount is not null).Select(user => user.Source).ToHashSet();
-        while (writers.Find(user => BindMounts.IsCovered(view, user)) is { Source: var root })
+        while (writers.Find(IsCovered) is { Source: var root })
         {
-            var unit = Writable(root, Take(writers, root, []), Take(readers, root, []));
+            var users = Take(writers, root, []);
+            var unit = Writable(root, users, Take(readers, root, []));
             var outer = writers.FindAll(user => user.Mount is not null
                 && MountFacts.IsWithin(root, user.Source)
                 && ProblemObjects.StackOf(user.Service) == ProblemObjects.StackOf(unit.Service));
             units.Add(unit with
             {
+                IsUnasked = !users.Exists(user => user.Source == root && BindMounts.IsAskedFor(view, user)),
                 OuterClaims = outer.ConvertAll(user => user.Claim),
                 Services = [.. unit.Services.UnionBy(MountUser.ServicesOf(outer), service => service.Id)],
             });
@@ -103,7 +112,7 @@ public static class BindUnits
             .Where(users => users.All(user => user.Mode == BackupMode.Off))
             .Select(users => users.Key)
             .ToList();
-        while (readers.Find(user => BindMounts.IsCovered(view, user)) is { Source: var root } chooser)
+        while (readers.Find(IsCovered) is { Source: var root } chooser)
         {
             var excluded = written.Concat(optedOut).Where(path => MountFacts.IsWithin(path, root)).ToList();
             var users = Take(readers, root, excluded);
@@ -115,8 +124,10 @@ public static class BindUnits
             });
         }
 
-        units.AddRange(writers.GroupBy(user => user.Source).Select(users => LeftOut([.. users])));
+        units.AddRange(writers.GroupBy(user => user.Source).Select(users => LeftOut(view, [.. users])));
         return units;
+
+        bool IsCovered(MountUser user) => BindMounts.GapOf(view, user) == BackupGap.None;
     }
 
     private static BackupUnit Writable(string root, List<MountUser> writers, List<MountUser> readers)
@@ -136,15 +147,10 @@ public static class BindUnits
         };
     }
 
-    private static BackupUnit LeftOut(List<MountUser> users)
+    private static BackupUnit LeftOut(StoreView view, List<MountUser> users)
     {
         var chooser = users.Where(user => user.Mount is not null).MaxBy(user => user.Mode) ?? users[0];
-        var gap = chooser switch
-        {
-            { Mount: null } => BackupGap.Unmounted,
-            { Mode: BackupMode.Off } => BackupGap.OptedOut,
-            _ => BackupGap.OutsideProject,
-        };
+        var gap = BindMounts.GapOf(view, chooser);
         return BackupUnits.Create(chooser.Source, users, chooser) with { Repository = "", Gap = gap };
     }
 

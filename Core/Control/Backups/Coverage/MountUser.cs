@@ -2,6 +2,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Access;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
+using Role = SwarmOrleans.Contracts.VolumeClaim.Types.Role;
 
 namespace SwarmOrleans.Control.Backups;
 
@@ -15,7 +16,9 @@ internal sealed record MountUser(VolumeClaim Claim, Service? Service, Mount? Mou
     /// <summary>Its stack was only granted the volume, so its labels do not count.</summary>
     public bool IsGuest { get; init; }
 
-    public string Source { get; } = LocalMounts.Normalize(Claim.Volume);
+    /// <summary>A volume's name, or a path: that of a bind mount, or the one that a volume's options bind.</summary>
+    public string Source { get; } =
+        LocalMounts.Normalize((Mount is null ? null : LocalMounts.BoundDirectoryOf(Mount)) ?? Claim.Volume);
 
     public static MountUser Of(StoreView view, VolumeClaim claim)
     {
@@ -39,6 +42,13 @@ internal sealed record MountUser(VolumeClaim Claim, Service? Service, Mount? Mou
         };
     }
 
+    /// <summary>The users of all stored claims that tie data to a node, and the writers of global services.</summary>
+    public static List<MountUser> AllIn(StoreView view) =>
+    [
+        .. view.All<VolumeClaim>().Where(claim => claim.Role != Role.Unpinned).Select(claim => Of(view, claim)),
+        .. GlobalMounts.WritersIn(view),
+    ];
+
     public static bool IsAtRest(Service service) => service.IsStopped() || service.Spec.Replicated is { Replicas: 0 };
 
     /// <summary>Whether a deployer's service mounts a volume by a grant, even by one that has been removed.</summary>
@@ -61,6 +71,7 @@ internal sealed record MountUser(VolumeClaim Claim, Service? Service, Mount? Mou
             .OrderBy(user => user.Mount is null)
             .ThenBy(user => user.IsGuest)
             .ThenBy(user => user.Source.Length)
+            .ThenBy(user => GlobalMounts.IsOfNode(user.Claim.Id))
             .ThenBy(user => user.Claim.Role)
             .ThenBy(user => user.Claim.Service, StringComparer.Ordinal)
             .ThenBy(user => user.Claim.Slot),

@@ -47,20 +47,20 @@ internal static class UnclaimedUnits
             return BackupGap.ClusterVolume;
         }
 
-        if (service.IsPerNode())
-        {
-            return BackupGap.GlobalService;
-        }
-
         var sample = MountFacts.SampleOf(service, 1);
         if (VolumeDemand.PolicyOf(sample.Spec, view.Cluster) == VolumeAffinity.None)
         {
             return BackupGap.NoAffinity;
         }
 
-        if (mount.Readonly || !TextTemplate.HasActions(mount.Source))
+        if (mount.Readonly || !TextTemplate.HasActions(mount.Source) || DataMounts.IsScratch(mount.Target))
         {
             return BackupGap.None;
+        }
+
+        if (service.IsPerNode())
+        {
+            return GlobalMounts.IsStable(mount) ? BackupGap.None : BackupGap.UnstableName;
         }
 
         var source = LocalMounts.SourceOf(mount, sample, null);

@@ -85,6 +85,13 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
                 $"{damage}; --skip-unreadable takes the latest intact one: {Describe(intact)}");
         }
 
+        if (intact.Doubt != BackupDoubt.None && own.FindLast(s => IsSoundBefore(s, intact)) is { } sound)
+        {
+            throw UseCaseException.Precondition(
+                $"the latest backup of volume {Volume} is doubtful, because {BackupDoubts.Describe(intact.Doubt)}; "
+                + $"choose with {Hint} between the last good one, {Describe(sound)}, and {Describe(intact)}");
+        }
+
         return intact;
     }
 
@@ -120,6 +127,12 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
             yield return $"{damage}; the latest intact one is {Describe(latest)}";
         }
 
+        if (latest.Doubt != BackupDoubt.None)
+        {
+            yield return $"backup {BackupNames.ShortId(latest)} of volume {Volume} is doubtful, because "
+                + $"{BackupDoubts.Describe(latest.Doubt)}; there is no better one";
+        }
+
         if (Replaced is not null)
         {
             yield return $"the newer backup {Describe(Replaced)} of volume {Volume} is skipped, "
@@ -135,6 +148,11 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
     // Such a fresh start was meant, so a warning is enough.
     private static bool HasOutgrown(BackupSnapshot latest, BackupSnapshot earlier) =>
         latest.Time.Seconds - earlier.Time.Seconds > SettledSeconds && latest.SizeBytes > earlier.SizeBytes;
+
+    private static bool IsSoundBefore(BackupSnapshot snapshot, BackupSnapshot doubtful) =>
+        snapshot is { Doubt: BackupDoubt.None, IsDamaged: false }
+        && snapshot.Owner == doubtful.Owner
+        && snapshot.Time <= doubtful.Time;
 
     private static bool IsOfSameCopy(BackupSnapshot first, BackupSnapshot second) =>
         first.Owner == second.Owner && first.Lineage == second.Lineage;

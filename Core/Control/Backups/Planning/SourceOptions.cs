@@ -10,7 +10,7 @@ namespace SwarmOrleans.Control.Backups;
 /// <param name="Snapshots">Oldest first. The last loses the least; the others are for the sake of a common run.</param>
 internal sealed record SourceOptions(RestoreCandidates Candidates, List<BackupSnapshot> Snapshots)
 {
-    /// <summary>If it is set, the snapshots have only the newest intact one that the user could choose.</summary>
+    /// <summary>If it is set, the snapshots have only the newest good one that the user could choose.</summary>
     public UseCaseException? Refusal { get; private init; }
 
     /// <param name="view">The cluster state.</param>
@@ -42,7 +42,8 @@ internal sealed record SourceOptions(RestoreCandidates Candidates, List<BackupSn
         catch (UseCaseException refusal)
         {
             var intact = candidates.Snapshots.Where(s => !s.IsDamaged && candidates.Choice.MayBeLatest(s));
-            return new SourceOptions(candidates, [.. intact.TakeLast(1)]) { Refusal = refusal };
+            var best = intact.OrderBy(snapshot => snapshot.Doubt == BackupDoubt.None).TakeLast(1);
+            return new SourceOptions(candidates, [.. best]) { Refusal = refusal };
         }
     }
 
@@ -104,7 +105,7 @@ internal sealed record SourceOptions(RestoreCandidates Candidates, List<BackupSn
         bool IsEarlierOfSameCopy(BackupSnapshot snapshot) =>
             snapshot.Owner == latest.Owner
             && snapshot.Lineage == latest.Lineage
-            && snapshot is { IsDamaged: false, Replay: null }
+            && snapshot is { IsDamaged: false, Replay: null, Doubt: BackupDoubt.None }
             && choice.MayBeLatest(snapshot);
     }
 

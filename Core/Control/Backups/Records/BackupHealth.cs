@@ -107,7 +107,7 @@ public static class BackupHealth
 
         var last = (record.Health?.CheckedAt ?? record.Meta.CreatedAt)?.ToDateTimeOffset() ?? now;
         var schedule = settings.CheckSchedule.Length > 0 ? settings.CheckSchedule : DefaultSchedule;
-        var isRetried = record.Health is { CheckError.Length: > 0 } && now >= last + RetryDelay;
+        var isRetried = record.Health is { CheckError.Length: > 0, IsOverLimit: false } && now >= last + RetryDelay;
         var wasClockAhead = record.Health?.CheckedAt is not null && last > now + RetryDelay;
         return isRetried || wasClockAhead || BackupTimes.Next(schedule, settings.TimeZone, last) <= now;
     }

@@ -5,7 +5,7 @@ using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Control.Backups;
 
-/// <summary>Lets only an explicit choice shorten a retention, also after backups were off (BAK-44). Pure.</summary>
+/// <summary>Lets only an explicit choice change a retention, also after backups were off (BAK-44). Pure.</summary>
 public static class RetentionGuard
 {
     private const int MaxRemembered = 16;
@@ -27,21 +27,6 @@ public static class RetentionGuard
         return !isChosen && !KnownIn(view).Exists(known => known.TargetHash == HashOf(request.Access));
     }
 
-    /// <summary>A line for each number that is stored higher than it was requested.</summary>
-    public static IEnumerable<string> WarningsOf(BackupSettings requested, BackupSettings stored)
-    {
-        (string Flag, uint Requested, uint Stored)[] numbers =
-        [
-            ("--keep-last", requested.KeepLast, stored.KeepLast),
-            ("--keep-daily", requested.KeepDaily, stored.KeepDaily),
-            ("--keep-weekly", requested.KeepWeekly, stored.KeepWeekly),
-            ("--keep-monthly", requested.KeepMonthly, stored.KeepMonthly),
-        ];
-        return numbers
-            .Where(number => number.Stored > number.Requested)
-            .Select(number => $"{number.Flag} stays at {number.Stored}; give the flag to keep fewer backups");
-    }
-
     /// <summary>The settings to store. An unknown target may be a copy of the last one, and follows that.</summary>
     internal static BackupSettings Resolve(StoreView view, EnableBackupsRequest request)
     {
@@ -61,10 +46,10 @@ public static class RetentionGuard
         var chosen = ExplicitIn(request);
         return new BackupSettings(wanted)
         {
-            KeepLast = chosen.Last ? wanted.KeepLast : Math.Max(wanted.KeepLast, kept.KeepLast),
-            KeepDaily = chosen.Daily ? wanted.KeepDaily : Math.Max(wanted.KeepDaily, kept.KeepDaily),
-            KeepWeekly = chosen.Weekly ? wanted.KeepWeekly : Math.Max(wanted.KeepWeekly, kept.KeepWeekly),
-            KeepMonthly = chosen.Monthly ? wanted.KeepMonthly : Math.Max(wanted.KeepMonthly, kept.KeepMonthly),
+            KeepLast = chosen.Last ? wanted.KeepLast : kept.KeepLast,
+            KeepDaily = chosen.Daily ? wanted.KeepDaily : kept.KeepDaily,
+            KeepWeekly = chosen.Weekly ? wanted.KeepWeekly : kept.KeepWeekly,
+            KeepMonthly = chosen.Monthly ? wanted.KeepMonthly : kept.KeepMonthly,
         };
     }
 

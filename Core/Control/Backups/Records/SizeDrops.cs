@@ -94,10 +94,9 @@ public static class SizeDrops
     private static bool HasShrunk(BackupSnapshot before, BackupSnapshot after)
     {
         // Many files beside a dump must not hide that it has shrunk.
-        var isSmaller = 2 * after.SizeBytes < before.SizeBytes || 2 * OwnBytesOf(after) < OwnBytesOf(before);
+        var isSmaller = 2 * after.SizeBytes < before.SizeBytes
+            || 2 * BackupDoubts.OwnBytesOf(after) < BackupDoubts.OwnBytesOf(before);
         return isSmaller && (IsDump(before) == IsDump(after) || after.SizeBytes == 0);
-
-        static long OwnBytesOf(BackupSnapshot snapshot) => snapshot.SizeBytes - (snapshot.Contents?.FilesBytes ?? 0);
     }
 
     private static bool IsDump(BackupSnapshot snapshot) => snapshot.Mode == BackupMode.Command;

@@ -15,7 +15,7 @@ internal static class LostBinds
         {
             var starting = unit.Services.Where(service => rehearsal?.Includes(service) != false);
             var names = starting.Select(RehearsalScope.NameOf).ToList();
-            if (names.Count == 0)
+            if (names.Count == 0 || (unit.IsPerNode && backup.Find<BackupRecord>(unit.Id)?.LastGood is null))
             {
                 continue;
             }
@@ -37,6 +37,10 @@ internal static class LostBinds
             };
         }
     }
+
+    /// <summary>Without a known backup, a global service starts empty, as it does on any new node.</summary>
+    public static bool WasBackedUp(StoreView backup, MountUser user) =>
+        backup.Find<BackupRecord>(BackupUnits.Create(user.Source, [user], user).Id)?.LastGood is not null;
 
     /// <summary>The sources that are not restored, as "PATH (SERVICE)".</summary>
     public static IEnumerable<string> LeftOut(StoreView backup, RehearsalScope? rehearsal)
@@ -60,9 +64,10 @@ internal static class LostBinds
     }
 
     /// <summary>The names of the services that wait for a restore.</summary>
-    public static IEnumerable<string> UsersOf(StoreView view, VolumeRestore restore) => restore.Bind is null
-        ? restore.ClaimsIn(view).Select(claim => claim.Service)
-        : restore.ClaimIds.Select(id => id.Split('/')[0]).Distinct();
+    public static IEnumerable<string> UsersOf(StoreView view, VolumeRestore restore) => restore.ClaimIds
+        .Where(id => restore.Bind is not null || GlobalMounts.IsOfNode(id) || view.Find<VolumeClaim>(id) is not null)
+        .Select(id => id.Split('/')[0])
+        .Distinct();
 
     /// <summary>Whether a node has the disk of the lost one, as the identity of a volume on it shows.</summary>
     public static bool HasDiskOf(StoreView view, string nodeId, string lostNodeId) => view.All<VolumeRestore>().Any(

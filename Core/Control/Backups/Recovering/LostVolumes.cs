@@ -46,6 +46,9 @@ internal sealed class LostVolumes(RecoveryState state)
     // Such a row only remembers what a restore has set aside.
     private static bool IsOlder(VolumeRestore restore, Recovery row) => restore.Meta.CreatedAt < row.Meta.CreatedAt;
 
+    private static bool IsPerNode(VolumeRestore restore) =>
+        restore.ClaimIds.Count > 0 && restore.ClaimIds.All(GlobalMounts.IsOfNode);
+
     private static VolumeRestore Done(VolumeRestore restore, string note) =>
         new(restore) { Stage = Stage.Done, Snapshot = null, Note = note, Error = "" };
 
@@ -55,7 +58,8 @@ internal sealed class LostVolumes(RecoveryState state)
     private VolumeRestore Decide(VolumeRestore restore, StoreTransaction transaction)
     {
         var claims = restore.ClaimsIn(_view).FindAll(claim => claim.NodeId == restore.SourceNodeId);
-        if (claims.Count == 0 && restore.Bind is not { IsReadOnly: true })
+        var isPerNode = IsPerNode(restore);
+        if (claims.Count == 0 && !isPerNode && restore.Bind is not { IsReadOnly: true })
         {
             return Done(restore, "its claims have been released or moved");
         }
@@ -64,6 +68,11 @@ internal sealed class LostVolumes(RecoveryState state)
         if (state.IsAwaited(restore.SourceNodeId) || mayNotHaveReported)
         {
             return Waiting(restore, $"waiting for {state.NameOf(restore.SourceNodeId)} to return");
+        }
+
+        if (isPerNode)
+        {
+            return DecidePerNode(restore);
         }
 
         if (restore.Bind is not null)
@@ -93,6 +102,28 @@ internal sealed class LostVolumes(RecoveryState state)
         }
 
         return _view.IsConnected(restore.TargetNodeId) ? restore : Place(restore);
+    }
+
+    // The data of a global service goes to a new node that has no such data yet.
+    private VolumeRestore DecidePerNode(VolumeRestore restore)
+    {
+        var lost = state.NameOf(restore.SourceNodeId);
+        if (_view.IsConnected(restore.SourceNodeId))
+        {
+            return Done(On(restore, restore.SourceNodeId), $"{lost} has survived");
+        }
+
+        var next = _view.IsConnected(restore.TargetNodeId) ? restore.Clone() : Place(restore);
+        next.Bind?.IsReadOnly |= LostBinds.HasDiskOf(_view, next.TargetNodeId, restore.SourceNodeId);
+
+        // With fewer nodes than before, some copies have no place. The service waits until at least one has.
+        var service = LostBinds.UsersOf(_view, restore).First();
+        var isElsewhere = _restores.Exists(other => other.SourceNodeId != restore.SourceNodeId
+            && other.TargetNodeId.Length > 0
+            && LostBinds.UsersOf(_view, other).Contains(service));
+        return next.TargetNodeId.Length == 0 && state.IsWaitOver && isElsewhere
+            ? Done(restore, $"no new node is left for the copy of {lost}, whose backups stay on the target")
+            : next;
     }
 
     private VolumeRestore DecideBind(VolumeRestore restore)
@@ -170,6 +201,11 @@ internal sealed class LostVolumes(RecoveryState state)
             return "it cannot restore volumes";
         }
 
+        if (group.Exists(IsPerNode) && state.Former.ContainsKey(node.Id))
+        {
+            return "it has its own data of that global service";
+        }
+
         // Replicas have copies of their own, under one name.
         var taken = group.Where(restore => restore.Bind is not { IsReadOnly: true }).FirstOrDefault(restore =>
             _restores.Exists(r => r.Volume == restore.Volume && r.TargetNodeId == node.Id && !group.Contains(r))
@@ -193,9 +229,10 @@ internal sealed class LostVolumes(RecoveryState state)
         return group;
     }
 
-    private IEnumerable<string> SlotsOf(VolumeRestore restore) => restore.Bind is null
-        ? restore.ClaimsIn(_view).Select(BackupUnits.OwnerOf)
-        : BindUnits.OwnersOf(restore);
+    private IEnumerable<string> SlotsOf(VolumeRestore restore) =>
+        restore.Bind is null && !restore.ClaimIds.Any(GlobalMounts.IsOfNode)
+            ? restore.ClaimsIn(_view).Select(BackupUnits.OwnerOf)
+            : BindUnits.OwnersOf(restore);
 
     private VolumeRestore On(VolumeRestore restore, string nodeId) =>
         new(restore) { TargetNodeId = nodeId, TargetNodeName = _view.NodeName(nodeId), Note = "" };

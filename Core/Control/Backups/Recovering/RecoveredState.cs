@@ -234,8 +234,10 @@ public sealed class RecoveredState(StoreView backup, DateTimeOffset now)
 
     private IEnumerable<VolumeRestore> NewRestores()
     {
-        var copies = backup.All<VolumeClaim>()
-            .Where(claim => claim.Role != VolumeClaim.Types.Role.Unpinned && !LocalMounts.IsBind(claim.Volume))
+        var copies = MountUser.AllIn(backup)
+            .Where(user => !LocalMounts.IsBind(user.Source))
+            .Where(user => !GlobalMounts.IsOfNode(user.Claim.Id) || LostBinds.WasBackedUp(backup, user))
+            .Select(user => user.Claim)
             .Where(claim => Rehearsal?.Includes(claim) != false)
             .GroupBy(claim => (claim.NodeId, claim.Volume));
         foreach (var claims in copies)

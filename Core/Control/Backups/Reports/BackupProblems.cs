@@ -33,6 +33,12 @@ public static class BackupProblems
             symptoms.AddRange(RepositoryProblems.Of(view, target, included, now));
             symptoms.AddRange(units.Select(unit => WalProblems.Of(view, unit, units, now)).OfType<Symptom>());
             included.RemoveAll(unit => unit.Mode == BackupMode.Base);
+            symptoms.AddRange(included.Select(unit => DoubtProblems.Of(view, unit)).OfType<Symptom>());
+            if (DoubtProblems.OfOwnDisk(view, target, included) is { } ownDisk)
+            {
+                symptoms.Add(ownDisk);
+            }
+
             symptoms.AddRange(included.Select(unit => CoverageProblems.OfMountPoints(view, unit)).OfType<Symptom>());
             symptoms.AddRange(included.Select(unit => DumpProblems.Of(view, unit)).OfType<Symptom>());
             symptoms.AddRange(included.Select(unit => LimitProblems.Of(view, unit)).OfType<Symptom>());
@@ -41,7 +47,7 @@ public static class BackupProblems
 
         // Enabling backups would not cover these.
         var uncovered = units.FindAll(unit => unit.Gap is BackupGap.DriverOptions or BackupGap.Unmounted);
-        symptoms.AddRange(uncovered.Select(unit => CoverageProblems.Of(unit, new BackupSettings())).OfType<Symptom>());
+        symptoms.AddRange(uncovered.Select(unit => CoverageProblems.Of(unit, areBackupsOn: false)).OfType<Symptom>());
         var volumes = units.Except(uncovered)
             .Where(unit => unit.IsVolume && unit.Repository.Length > 0)
             .Select(unit => unit.Volume)
@@ -73,7 +79,7 @@ public static class BackupProblems
 
         if (unit.Exclusion.Length > 0)
         {
-            return CoverageProblems.Of(unit, settings);
+            return CoverageProblems.Of(unit, areBackupsOn: true);
         }
 
         var status = view.Find<BackupRecord>(unit.Id) ?? new BackupRecord();
@@ -118,7 +124,7 @@ public static class BackupProblems
             return Warning(ProblemKinds.BackupOverdue, $"is overdue{reason}, and {last}", run);
         }
 
-        if (status.Warning.Length > 0)
+        if (status is { Warning.Length: > 0, LastGood.Snapshot.Doubt: not BackupDoubt.Unsaved })
         {
             return Warning(ProblemKinds.BackupFailed, $"is good, but {status.Warning}", retry);
         }

@@ -12,25 +12,24 @@ internal static class CoverageProblems
     private const string Label = BackupNames.ModeLabel;
 
     /// <summary>Null if the gap is intended.</summary>
-    public static Symptom? Of(BackupUnit unit, BackupSettings settings)
+    public static Symptom? Of(BackupUnit unit, bool areBackupsOn)
     {
-        if (unit.Gap is BackupGap.None or BackupGap.OptedOut || unit.Services.Count == 0)
+        if (unit.Gap is BackupGap.None or BackupGap.OptedOut or BackupGap.NoData || unit.Services.Count == 0)
         {
             return null;
         }
 
         var service = unit.Service ?? unit.Services[0];
         var name = service.Spec.Annotations.Name;
-        var isLocalData = unit.Gap is not (BackupGap.ClusterVolume or BackupGap.NoAffinity);
         var cover = CoverOf(unit);
         Remedy[] remedies =
         [
-            Remedy.Manual("run \"swarmctl backup enable\" again, with its other flags and --bind-mounts")
-                .If(!settings.BindMounts && unit.Gap is BackupGap.BindMountsOff or BackupGap.OutsideProject),
+            Remedy.Manual("run \"swarmctl backup enable\" again with --bind-mounts")
+                .If(unit.Gap == BackupGap.BindMountsOff),
             Remedy.Manual(cover).If(cover.Length > 0),
             Remedy.Manual($"back it up yourself, and add \"{unit.Volume}=off\" to the label {Label} of service {name}"),
         ];
-        var severity = settings.BindMounts && isLocalData ? Severity.Warning : Severity.Advice;
+        var severity = areBackupsOn && unit.FailsRuns ? Severity.Warning : Severity.Advice;
         var cause = $"it is not backed up: {unit.Exclusion}";
         return new Symptom(ProblemKinds.NoBackup, severity, SubjectOf(unit), cause, remedies)
         {
@@ -44,10 +43,9 @@ internal static class CoverageProblems
         var name = (unit.Service ?? unit.Services.ElementAtOrDefault(0))?.Spec.Annotations.Name;
         return unit.Gap switch
         {
-            BackupGap.OutsideProject => $"add \"{unit.Volume}=pause\" to the label {Label} of service {name}",
+            BackupGap.SharedFileSystem => $"add \"{unit.Volume}=live\" to the label {Label} of service {name}",
             BackupGap.NoAffinity => $"give service {name} the volume affinity require or prefer",
-            BackupGap.DriverOptions => "use a volume without driver options, or a bind mount",
-            BackupGap.GlobalService => "keep the data in a replicated service",
+            BackupGap.DriverOptions => "mount its disk on the node, and bind a directory of that disk",
             BackupGap.UnstableName => "name it by {{.Task.Slot}}, or without a template",
             _ => "",
         };

@@ -19,6 +19,12 @@ public static class LossForecasts
     /// <summary>What the loss of a volume's or a bind mount's machine would cost now.</summary>
     public static RecoveryPoint RecoveryPointOf(StoreView view, BackupUnit unit, DateTimeOffset now)
     {
+        if (view.Find<BackupRecord>(unit.Id) is { LastGood.IsOnOwnDisk: true })
+        {
+            var kept = view.Find<WalStream>(unit.Id) is { } row ? WalStatus.RangesOf(view, row, now) : [];
+            return new RecoveryPoint { Notes = { "its backups are on a disk of the same machine" }, Ranges = { kept } };
+        }
+
         var source = SourceOf(view, new Question(unit.NodeId, OnlyProven: true), unit);
         var point = new RecoveryPoint { Time = source.Snapshot?.Time };
         if (source.Newer is { } newer)

@@ -95,7 +95,7 @@ internal sealed class LostNodeRemedy
     {
         var all = rows.FindAll(row => row.Progress.Source == Source.Snapshot)
             .ConvertAll(row => StoredCatalogs.Of(_view, row));
-        var plan = SourcePlans.Of(_view, all, RestoreWish.Of(_request, DateTimeOffset.UnixEpoch));
+        var plan = SourcePlans.Of(_view, all, RestoreWish.Of(WithLastGoodOnes(all), DateTimeOffset.UnixEpoch));
         var lacking = plan.Sources.Where(source => source.Snapshot is null).Select(source => source.Row).ToList();
         var released = lacking.FindAll(row => row.ChangesNode() && !row.IsReadOnly());
         rows.RemoveAll(lacking.Contains);
@@ -126,6 +126,26 @@ internal sealed class LostNodeRemedy
         _rows.AddRange(rows);
         _released.AddRange(released.Select(row => row.Volume));
         _effects.AddRange(part.Plan.Warnings);
+    }
+
+    // The command does not choose between a doubtful backup and a good one, so the remedy names the good one.
+    private StartRestoreRequest WithLastGoodOnes(List<VolumeCatalog> volumes)
+    {
+        var request = _request.Clone();
+        var doubted = volumes.Select(volume => volume.Own)
+            .Where(catalog => catalog.Scheduled is [.., { Doubt: not BackupDoubt.None }])
+            .Where(catalog => ReplayRules.StreamsOf(_view, catalog.Volume).Count == 0);
+        foreach (var catalog in doubted)
+        {
+            if (catalog.Scheduled.LastOrDefault(s => s is { Doubt: BackupDoubt.None, IsDamaged: false }) is { } good)
+            {
+                request.Snapshots.Add(good.Id);
+                _flags.Add($" --backup {BackupNames.ShortId(good)}");
+                _effects.Add($"{catalog.Volume} gets its last good backup, because its latest is doubtful");
+            }
+        }
+
+        return request;
     }
 
     private Remedy? Describe()

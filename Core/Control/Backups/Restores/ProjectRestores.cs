@@ -47,6 +47,13 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
             Plan.Warnings.Add($"{unit.Title} {result}: {unit.Exclusion}");
         }
 
+        foreach (var unit in units.Where(unit => unit is { IsPerNode: true, Gap: BackupGap.None } && IsLost(unit)))
+        {
+            Plan.Warnings.Add(
+                $"{unit.Title} of {view.NodeName(unit.NodeId)} is not restored: a global service has its own on each "
+                + $"node; \"swarmctl backup ls {unit.Name}\" lists its backups");
+        }
+
         units.RemoveAll(unit => !IsRestorable(unit));
         if (!hasBackups)
         {
@@ -173,7 +180,7 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
     private bool IsLost(BackupUnit unit) => unit.NodeId.Length > 0 && TaskFacts.IsDown(view.Find<Node>(unit.NodeId));
 
     private bool IsRestorable(BackupUnit unit) => IsLost(unit)
-        ? unit is { Claims.Count: > 0, Gap: BackupGap.None or BackupGap.OptedOut }
+        ? unit is { Claims.Count: > 0, IsPerNode: false, Gap: BackupGap.None or BackupGap.OptedOut }
         : unit.Gap == BackupGap.None;
 
     private bool IsWanted(BackupUnit unit)

@@ -72,7 +72,11 @@ internal static class RestoreFilter
     {
         var qualified = $"{ProblemObjects.StackOf(user)}_{name}";
         var service = user.Spec.Annotations.Name;
+        var isBoundVolume = (user.Spec.Task.Container?.Mounts ?? [])
+            .Where(mount => mount.Source == name || mount.Source == qualified)
+            .Any(mount => LocalMounts.Normalize(LocalMounts.BoundDirectoryOf(mount) ?? "") == volume);
         return volume == qualified
+            || isBoundVolume
             || service.Equals(name, StringComparison.OrdinalIgnoreCase)
             || service.Equals(qualified, StringComparison.OrdinalIgnoreCase);
     }

@@ -99,7 +99,7 @@ public static class BackupCommands
             throw UseCaseException.Precondition($"the restore of {unit.Title} has not been completed");
         }
 
-        if (new CopyJudge(view).FaultOf(unit.Claims[0]) is { } fault)
+        if (!unit.IsPerNode && new CopyJudge(view).FaultOf(unit.Claims[0]) is { } fault)
         {
             throw UseCaseException.Precondition(fault.Problem);
         }

@@ -43,9 +43,9 @@ public sealed class BackupWrites(ISwarmStore store)
         return new BackupTarget
         {
             Id = BackupTarget.RowId,
-            Access = request.Access,
+            Access = KeptSettings.AccessOf(view, request.Access),
             Password = request.Password,
-            Settings = CoverageSettings.Resolve(view, RetentionGuard.Resolve(view, request)),
+            Settings = KeptSettings.SettingsOf(view, request),
         };
     }
 
@@ -85,11 +85,42 @@ public sealed class BackupWrites(ISwarmStore store)
         }
     }
 
-    /// <summary>Requests backups, and returns the IDs of their statuses.</summary>
+    /// <summary>
+    /// Requests backups, and returns the IDs of their statuses. A run of everything includes the data that is neither
+    /// backed up nor opted out, and so fails (BAK-32).
+    /// </summary>
     /// <param name="names">Empty for everything.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public Task<List<string>> RequestAsync(IReadOnlyList<string> names, CancellationToken cancellationToken) =>
-        RequestAsync(names, Request, cancellationToken);
+    public async Task<List<string>> RequestAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
+    {
+        var ids = await RequestAsync(names, Request, cancellationToken);
+        var unsaved = BackupUnits.Of(store.Current).Where(unit => names.Count == 0 && unit.FailsRuns);
+        return [.. ids, .. unsaved.Select(unit => unit.Id)];
+    }
+
+    /// <summary>Requests backups that are not doubted, and returns the IDs of their statuses (BAK-130).</summary>
+    public async Task<List<string>> AcceptAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
+    {
+        var view = await store.ViewAsync(cancellationToken);
+        var units = BackupUnits.Of(view);
+        foreach (var name in names.DefaultIfEmpty(BackupNames.State))
+        {
+            if (!Select([.. units], [name]).Any(unit => IsDoubtful(view.Find<BackupRecord>(unit.Id))))
+            {
+                throw UseCaseException.Precondition($"the last backup of {name} is not doubtful");
+            }
+        }
+
+        return await RequestAsync(names, Accept, cancellationToken);
+
+        static bool IsDoubtful(BackupRecord? record) => record?.LastGood?.Snapshot is { Doubt: not BackupDoubt.None };
+
+        static void Accept(StoreView view, BackupRecord record)
+        {
+            record.IsAccepted = IsDoubtful(record);
+            Request(view, record);
+        }
+    }
 
     /// <summary>Marks a record that is about to be stored. Those of one view get one run.</summary>
     internal static void Request(StoreView view, BackupRecord record)
@@ -185,6 +216,7 @@ public sealed class BackupWrites(ISwarmStore store)
 
     private static IEnumerable<BackupUnit> Select(List<BackupUnit> units, IReadOnlyList<string> names)
     {
+        names = [.. names.Select(name => units.Find(unit => unit.BoundVolumes.Contains(name))?.Volume ?? name)];
         var repositories = names.Select(BackupUnits.RepositoryOf).ToList();
         foreach (var (name, repository) in names.Zip(repositories))
         {

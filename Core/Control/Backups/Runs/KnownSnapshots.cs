@@ -10,7 +10,8 @@ public static class KnownSnapshots
 
     /// <summary>
     /// Notes in a result the snapshots of its copy, oldest first, that its retention has kept: the last ones, and
-    /// those from the last runs of other volumes, which a project's restore would take.
+    /// those from the last runs of other volumes, which a project's restore would take. The last good one is always
+    /// among them.
     /// </summary>
     public static void Record(StoreView view, BackupResult result, IEnumerable<BackupSnapshot> kept)
     {
@@ -18,8 +19,16 @@ public static class KnownSnapshots
         var runs = view.All<BackupRecord>().Select(record => record.LastGood?.Snapshot?.Run).ToHashSet();
         var common = all.SkipLast(MaxPredecessors).Where(s => s.Run.Length > 0 && runs.Contains(s.Run));
         var earlier = common.TakeLast(MaxPredecessors).Concat(all.TakeLast(MaxPredecessors));
-        result.Predecessors.AddRange(
-            earlier.Select(s => new BackupSnapshot { Id = s.Id, Time = s.Time, Run = s.Run, Mode = s.Mode }));
+        var sound = all.Where(snapshot => snapshot.Doubt == BackupDoubt.None).TakeLast(1);
+        result.Predecessors.AddRange(all.Intersect(earlier.Concat(sound)).Select(snapshot => new BackupSnapshot
+        {
+            Id = snapshot.Id,
+            Time = snapshot.Time,
+            Run = snapshot.Run,
+            Mode = snapshot.Mode,
+            SizeBytes = BackupDoubts.OwnBytesOf(snapshot),
+            Doubt = snapshot.Doubt,
+        }));
     }
 
     /// <summary>Oldest first, with the damaged ones marked.</summary>
@@ -40,6 +49,7 @@ public static class KnownSnapshots
             Time = snapshot.Time,
             Run = snapshot.Run,
             Mode = snapshot.Mode,
+            Doubt = snapshot.Doubt,
             IsDamaged = damaged.Contains(snapshot.Id),
         });
         if (record.Fallback?.LastGood is { } files && !FallbackBackups.NeedlessIn(view).Contains(files.Id))

@@ -52,7 +52,8 @@ public static class FailureForecasts
         };
         if (others.Count == 0)
         {
-            cost.Text = view.Find<BackupRecord>(BackupNames.State)?.LastGood?.Snapshot.Time is { } time
+            var isOffSite = !view.All<BackupRecord>().Any(record => record is { LastGood.IsOnOwnDisk: true });
+            cost.Text = isOffSite && view.Find<BackupRecord>(BackupNames.State)?.LastGood?.Snapshot.Time is { } time
                 ? $"the swarm stops, and \"swarmctl cluster recover --from TARGET\" brings back its state of "
                     + $"{time.ToDateTimeOffset():u}"
                 : "the swarm stops, and has no off-site backup of its state";
@@ -87,7 +88,7 @@ public static class FailureForecasts
         {
             yield return "turn backups on with \"swarmctl backup enable\"";
         }
-        else if (unit.Bind is not null && !target.Settings.BindMounts)
+        else if (unit.Bind is not null && !target.Settings.CoversBindMounts())
         {
             yield return "run \"swarmctl backup enable\" again with --bind-mounts";
         }
@@ -115,6 +116,11 @@ public static class FailureForecasts
             var lost = last is null ? "all its data" : $"what was written since {last.ToDateTimeOffset():u}";
             var cause = target is null ? "" : $", because {unit.Exclusion}";
             return (lost + cause, string.Join(", and ", StepsToBackUp(unit, target)));
+        }
+
+        if (view.Find<BackupRecord>(unit.Id) is { LastGood.IsOnOwnDisk: true })
+        {
+            return ("all its data, because its backups are on that machine too", "back up to a bucket or a server");
         }
 
         var point = LossForecasts.RecoveryPointOf(view, unit, now);

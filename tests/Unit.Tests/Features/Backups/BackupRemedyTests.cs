@@ -71,6 +71,18 @@ public sealed class BackupRemedyTests : RemedyTest
     }
 
     [Fact]
+    public async Task BackupDoubtful_EndsOnceItIsAccepted()
+    {
+        await StartAsync();
+        _world.SizeBytes = 0;
+        await CtlAsync("backup run data --detach");
+
+        var problem = await RemedyAsync("if the content is right", choice: 1);
+
+        Assert.Contains("swarmctl volume restore data --from-backup 00000001", problem.Remedies[0].Text);
+    }
+
+    [Fact]
     public async Task BackupFailed_EndsWithoutItsCause()
     {
         _world.Reply.Error = "the copy took too long";

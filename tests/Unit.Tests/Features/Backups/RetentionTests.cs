@@ -1,6 +1,7 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
+using SwarmOrleans.Testing;
 
 namespace SwarmOrleans.Tests.Unit.Remedies;
 
@@ -13,11 +14,42 @@ public sealed class RetentionTests : BackupWorldTest
     {
         await BackUpTwelveTimesAsync();
 
-        Assert.Contains("--keep-last stays at 100", await EnableAsync());
+        await EnableAsync();
         Assert.Equal(13, Data.Count);
 
         await EnableAsync("/target --keep-last 10");
         Assert.Equal(10, Data.Count);
+    }
+
+    [Fact]
+    [Covers("BAK-44")]
+    public async Task SecondEnable_ChangesOnlyWhatItIsGiven()
+    {
+        await EnableAsync(
+            "/target --schedule @hourly --time-zone Asia/Tokyo --check-schedule @weekly --pause-limit 1m "
+            + "--keep-daily 1 --keep-monthly 84 --bind-mounts=false --continuous");
+        var first = BackupWrites.TargetIn(View).Settings;
+
+        await EnableAsync("/target --keep-monthly 2");
+
+        Assert.Equal(new BackupSettings(first) { KeepMonthly = 2 }, BackupWrites.TargetIn(View).Settings);
+    }
+
+    [Theory]
+    [InlineData("s3:https://s3.example/first", 1)]
+    [InlineData("s3:https://s3.example/other", 0)]
+    public async Task StoredCredentials_StayWithTheirTarget(string url, int variables)
+    {
+        await EnableAsync();
+        Change<BackupTarget>(BackupTarget.RowId, target => target.Access = new TargetAccess
+        {
+            Url = "s3:https://s3.example/first",
+            Environment = { ["AWS_ACCESS_KEY_ID"] = "key" },
+        });
+
+        await EnableAsync(url);
+
+        Assert.Equal(variables, BackupWrites.TargetIn(View).Access.Environment.Count);
     }
 
     [Fact]
@@ -70,8 +102,8 @@ public sealed class RetentionTests : BackupWorldTest
 
         await CtlAsync("backup disable");
         await EnableAsync("/target --keep-last 1");
-        Assert.Matches("(?s)db .* shrunk.*from 200 MiB to 0 .*backup 00000001 ", await CtlAsync("backup ls"));
-        Assert.Matches("00000001 .*kept until.*\n00000002 .*shrunk", await CtlAsync("backup ls db"));
+        Assert.Matches("(?s)db .* doubtful.*from 200 MiB to 0 .*backup 00000001 ", await CtlAsync("backup ls"));
+        Assert.Matches("00000001 .*kept until.*\n00000002 .*doubtful", await CtlAsync("backup ls db"));
 
         var snapshots = (await Data.ListAsync(Stop)).Complete;
         Assert.Equal([200 << 20, 1000, 1000, 0, 0], snapshots.Select(snapshot => snapshot.SizeBytes));
