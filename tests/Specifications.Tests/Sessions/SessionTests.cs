@@ -22,7 +22,7 @@ public sealed class SessionTests(ITestOutputHelper output)
             s => s.State.Key,
             s => SessionSpecification.Steps(s.State).Select(step => (step.ToString(), Next(s.State, s.Path, step))),
             _ => null,
-            maxDepth: 100);
+            maxDepth: Environment.GetEnvironmentVariable("FULL_DEPTH") == "1" ? 100 : 8);
         output.WriteLine($"real code: {real}");
     }
 

@@ -68,10 +68,10 @@ public sealed partial class SituationTableTests : FrontEndTest
 
     public static TheoryData<string, FrontEnd, bool> Cells =>
     [
-        .. from row in Table
-           from front in row.Value.Fronts
+        .. from row in Table.Index()
+           from front in FrontsOf(row.Item.Value, row.Index)
            from isHarmful in (bool[])[true, false]
-           select (row.Key, front, isHarmful),
+           select (row.Item.Key, front, isHarmful),
     ];
 
     private string Node => string.Join(' ', Swarm.Serving("web").Select(task => task.NodeId));
@@ -128,6 +128,14 @@ public sealed partial class SituationTableTests : FrontEndTest
         var names = idle.Select(rule => $"{rule.Method.DeclaringType!.Name}.{rule.Method.Name}");
         Assert.True(idle.Count == 0, $"these rules act in no row: {string.Join(", ", names)}");
     }
+
+    // The whole table takes minutes. Without FULL_DEPTH, the rows take turns among the front ends.
+    private static IEnumerable<FrontEnd> FrontsOf(Row row, int index) =>
+        Environment.GetEnvironmentVariable("FULL_DEPTH") == "1"
+            ? row.Fronts
+            : row.Differences.Select(other => other.Front)
+                .Intersect(row.Fronts)
+                .Union([row.Fronts[index % row.Fronts.Length]]);
 
     private static string EffectsOf(Proposal proposal, Admitted admitted) =>
         $"{admitted.Warnings.Count} {admitted.Transaction.Count} {string.Concat(proposal.Services)}";
