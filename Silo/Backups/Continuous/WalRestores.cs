@@ -87,6 +87,21 @@ internal sealed class WalRestores(
         return With(point, await FindPartsAsync(volume, point, point.Replay.NeedsUpload, cancellationToken));
     }
 
+    /// <summary>A point whose base backup cannot be read, with the one before it; null if there is none.</summary>
+    public async Task<BackupSnapshot?> FromEarlierBaseAsync(
+        string volume, BackupSnapshot point, CancellationToken cancellationToken)
+    {
+        if (point.Replay is not { End: > 0 })
+        {
+            return null;
+        }
+
+        var streams = ReplayRules.StreamsOf(store.Current, volume);
+        var spools = await ReadSpoolsAsync(streams, [], awaited: null, cancellationToken);
+        var uploads = await ReadAsync(volume, cancellationToken);
+        return new WalPoints(store.Current, streams, uploads, spools).FromEarlierBase(point);
+    }
+
     private static BackupSnapshot With(BackupSnapshot point, List<WalPart> parts)
     {
         var complete = point.Clone();

@@ -109,6 +109,15 @@ internal sealed class RestoreJobs(
         && BackupHealth.RecordsOf(view, BackupNames.RepositoryOf(row.Volume, row.Snapshot?.Mode ?? default))
             .Exists(record => record.CheckRequest is not null);
 
+    private static RestoreReply NoteEarlierBase(RestoreReply reply, BackupSnapshot planned, BackupSnapshot used)
+    {
+        var first = used.Replay.Base;
+        var note = $"base backup {BackupNames.ShortId(planned.Replay.Base)} cannot be read, so the same commits were "
+            + $"replayed from {BackupNames.ShortId(first)}; any files outside the data directory are from "
+            + $"{first.Time.ToDateTimeOffset():u}";
+        return new RestoreReply(reply) { Warning = reply.Warning.Length > 0 ? $"{reply.Warning}; {note}" : note };
+    }
+
     private async Task<RestoreReply> SendAsync(
         VolumeRestore row, RestoreCommand command, CancellationToken cancellationToken)
     {
@@ -121,6 +130,7 @@ internal sealed class RestoreJobs(
             command.Backup = new BackupCommand(command.Backup) { Access = target.Access, Items = { item } };
         }
 
+        var source = row.Snapshot;
         long? firstFailure = null;
         while (true)
         {
@@ -128,17 +138,24 @@ internal sealed class RestoreJobs(
             {
                 if (command.Backup is { Items: [{ Snapshot.Replay: not null } point] })
                 {
-                    point.Snapshot = await wal.CompleteForRestoreAsync(point.Volume, row.Snapshot, cancellationToken);
+                    point.Snapshot = await wal.CompleteForRestoreAsync(point.Volume, source, cancellationToken);
                 }
 
-                return await agents.RunAsync(row.TargetNodeId, command, cancellationToken);
+                var reply = await agents.RunAsync(row.TargetNodeId, command, cancellationToken);
+                return ReferenceEquals(source, row.Snapshot) ? reply : NoteEarlierBase(reply, row.Snapshot, source);
             }
             catch (ResticException e) when (e.IsAboutRepository)
             {
                 await SuspectAsync(row, cancellationToken);
+                if (await wal.FromEarlierBaseAsync(row.Progress.BackupOf, source, cancellationToken) is { } other)
+                {
+                    source = other;
+                    continue;
+                }
+
                 var repair = row.Snapshot.Replay is { End: > 0 }
                     ? $"run \"swarmctl backup check {row.Progress.BackupOf}\" and restore again, "
-                        + "which takes an earlier base backup, or WAL from the receiver; otherwise "
+                        + "which takes WAL from the receiver; otherwise "
                     : "";
                 throw new NodeStreamException(
                     $"{e.Message}; backup {BackupNames.ShortId(row.Snapshot)} may be damaged: {repair}"

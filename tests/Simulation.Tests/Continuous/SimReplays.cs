@@ -35,6 +35,9 @@ internal sealed class SimReplays(SimWorld world)
     /// <summary>Base backups wait while this is set, as those of a large database would.</summary>
     public bool HoldsBases { get; set; }
 
+    /// <summary>The base backups that the target cannot deliver.</summary>
+    public HashSet<string> UnreadableIds { get; } = [];
+
     /// <summary>The uploads of WAL fail meanwhile.</summary>
     public bool HoldsUploads { get; set; }
 

@@ -119,6 +119,20 @@ public sealed class WalForkTests
     });
 
     [Fact]
+    public void BaseWhoseDamageNobodyKnows_CostsNoCommit() => Database.Run(async db =>
+    {
+        db.IsAudited = false;
+        await db.Shop.BackUpAsync();
+        await db.World.PauseAsync(15);
+        var arrived = await db.LastArrivalAsync();
+        await db.Operator.LoseAsync(db.Server);
+        db.World.Wal.Replays.UnreadableIds.Add(db.Bases!.LastGood.Snapshot.Id);
+
+        Assert.Equal(arrived, await db.Operator.RestoreAsync(db.Operator.RemedyForLossOf(db.Server).Commands[0]));
+        Assert.Contains(db.Shop.View.All<VolumeRestore>(), row => row.Progress.Warning.Contains("cannot be read"));
+    });
+
+    [Fact]
     public void DamagedBase_CostsNoCommit_AlsoByTheRemedy() => Database.Run(async db =>
     {
         db.IsAudited = false;

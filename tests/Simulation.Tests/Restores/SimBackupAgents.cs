@@ -106,6 +106,11 @@ internal sealed class SimBackupAgents(SimWorld world) : IBackupAgents, IRestoreA
             await world.Target.ReachAsync(stream);
             await Volumes.TravelAsync(nodeId, 1000, stream);
             var snapshot = command.Backup.Items[0].Snapshot;
+            if (snapshot.Replay is { } replay && world.Wal.Replays.UnreadableIds.Contains(replay.Base.Id))
+            {
+                throw new Restic.ResticException(Restic.ResticError.Other, "restic: invalid data returned");
+            }
+
             (_dumps[command.AsideName], var fork) = snapshot.Replay is null
                 ? (world.Target.Contents[snapshot.Id], null)
                 : world.Wal.Replays.Restore(snapshot);

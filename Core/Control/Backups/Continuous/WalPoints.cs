@@ -112,6 +112,25 @@ public sealed class WalPoints(
     /// <summary>A base backup with all WAL of its chain that follows it without a gap.</summary>
     public BackupSnapshot Reach(BackupSnapshot first) => Reach(first, first.Wal.ChainId) ?? Alone(first);
 
+    /// <summary>The same commits, replayed from an earlier base backup; null if none leads to them.</summary>
+    public BackupSnapshot? FromEarlierBase(BackupSnapshot point)
+    {
+        var own = point.Replay.Base;
+        foreach (var first in BasesOf(point.Wal.ChainId).Where(first => first.Time < own.Time).Reverse())
+        {
+            var other = point.Clone();
+            other.Replay.Base = first;
+            other.Replay.NeedsUpload = true;
+            other.SizeBytes = first.SizeBytes + (long)(point.Replay.End - first.Wal.End);
+            if (PartsOf(other).Count > 0)
+            {
+                return other;
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>The uploads and spools with the WAL of a point, oldest first; none if a part is missing.</summary>
     public List<WalPart> PartsOf(BackupSnapshot point)
     {

@@ -176,6 +176,25 @@ public sealed class WalTrapTests : ContinuousLabTest
     }
 
     [Fact]
+    public async Task Restore_GoesOnWithAnEarlierBaseBackup_IfTheNewestIsDamaged()
+    {
+        await OpenAsync(new LabOptions { Hosts = 1 });
+        await UntilIdleAsync();
+        await WriteAsync(30);
+        await RunAsync(Server, "touch before");
+        await CtlAsync($"backup run {Volume}");
+        var packs = $"find {Target}/wal/volumes/{Volume}/data -type f -newer before -size +100k";
+        await RunAsync(Server, $"for pack in $({packs}); do shred --exact --iterations 1 --force $pack; done");
+        await WriteAsync(100);
+        await UntilReceivedAsync();
+
+        var output = await CtlAsync($"backup restore shop --before {Now()} --force");
+
+        Assert.Contains("cannot be read, so the same commits were replayed", output);
+        await AssertRowsAsync(130);
+    }
+
+    [Fact]
     public async Task FrozenReceiver_DelaysNoCommitOrShutdown_AndFillsNoDisk()
     {
         await OpenAsync(new LabOptions { Hosts = 2 }, more: "command: postgres -c max_wal_size=64MB");
