@@ -57,14 +57,12 @@ internal sealed class DockerBackupContainers(DockerClient client, bool disablesE
         }
     }
 
-    public async Task AddJournalsAsync(string id, StagedVolume volume, CancellationToken cancellationToken)
+    public async Task<List<string>> AddJournalsAsync(
+        string id, StagedVolume volume, CancellationToken cancellationToken)
     {
-        if (await InspectAsync(id, cancellationToken) is not { } container)
-        {
-            return;
-        }
-
-        foreach (var mount in BoundDatabases.Of(container))
+        var completed = new List<string>();
+        var container = await InspectAsync(id, cancellationToken);
+        foreach (var mount in container is null ? [] : BoundDatabases.Of(container))
         {
             var source = LocalMounts.Normalize(mount.Source);
             if (!DatabaseSpecs.IsWithin(source, volume.Name))
@@ -74,11 +72,14 @@ internal sealed class DockerBackupContainers(DockerClient client, bool disablesE
 
             // A link in the copy must not lead out of it, and a copied directory may have the journal already.
             var copy = VolumeFiles.RealPath(volume.Copy) + source[volume.Name.Length..];
-            if (VolumeFiles.RealPath(copy) == copy && !SqliteFiles.JournalsOf(copy).Any(Path.Exists))
+            var lacksJournal = VolumeFiles.RealPath(copy) == copy && !SqliteFiles.JournalsOf(copy).Any(Path.Exists);
+            if (lacksJournal && await BoundDatabases.CompleteCopyAsync(client, id, mount, copy, cancellationToken))
             {
-                await BoundDatabases.CompleteCopyAsync(client, id, mount, copy, cancellationToken);
+                completed.Add(source);
             }
         }
+
+        return completed;
     }
 
     public Task<IReadOnlyList<string>> ProcessesAsync(string id, CancellationToken cancellationToken) =>

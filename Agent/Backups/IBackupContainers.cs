@@ -16,7 +16,8 @@ internal interface IBackupContainers
     Task UnpauseAsync(string id, CancellationToken cancellationToken);
 
     /// <summary>Adds to a bind mount's copy what a paused container has in the journals of its SQLite files.</summary>
-    Task AddJournalsAsync(string id, StagedVolume volume, CancellationToken cancellationToken);
+    /// <returns>The files that had one.</returns>
+    Task<List<string>> AddJournalsAsync(string id, StagedVolume volume, CancellationToken cancellationToken);
 
     /// <summary>The command lines of a container's processes; none if the engine cannot tell.</summary>
     Task<IReadOnlyList<string>> ProcessesAsync(string id, CancellationToken cancellationToken);

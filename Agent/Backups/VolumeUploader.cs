@@ -180,7 +180,8 @@ internal sealed class VolumeUploader(
 
     private async Task SaveKeysAsync(Job job, CancellationToken cancellationToken)
     {
-        var cause = job.Item.Bind is { IsReadOnly: true } ? null : await redis.RunAsync(job.Volume, cancellationToken);
+        var isSettings = job.Item.Bind is { IsReadOnly: true } || File.Exists(job.Source);
+        var cause = isSettings ? null : await redis.RunAsync(job.Volume, cancellationToken);
         if (cause is not null && !job.Item.IsAccepted && job.Snapshot.Doubt == BackupDoubt.None)
         {
             job.Snapshot.Doubt = BackupDoubt.Unsaved;

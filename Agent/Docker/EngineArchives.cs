@@ -1,4 +1,5 @@
 using System.Formats.Tar;
+using System.IO.Pipelines;
 using Docker.DotNet.Models;
 
 namespace SwarmOrleans.Agent.Docker;
@@ -7,5 +8,6 @@ namespace SwarmOrleans.Agent.Docker;
 internal static class EngineArchives
 {
     // TarReader asks for no bytes at the end of an entry, and the client's own stream takes that for a lost connection.
-    public static TarReader Read(ContainerArchiveResponse response) => new(new BufferedStream(response.Stream!));
+    public static TarReader Read(ContainerArchiveResponse response) =>
+        new(PipeReader.Create(response.Stream!).AsStream());
 }

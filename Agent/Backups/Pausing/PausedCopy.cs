@@ -172,9 +172,17 @@ internal sealed class PausedCopy(
     {
         foreach (var volume in volumes.Where(volume => LocalMounts.IsBind(volume.Name)))
         {
+            var completed = new List<string>();
             foreach (var writer in await containers.WritersAsync([volume.Name], cancellationToken))
             {
-                await containers.AddJournalsAsync(writer.Id, volume, cancellationToken);
+                completed.AddRange(await containers.AddJournalsAsync(writer.Id, volume, cancellationToken));
+            }
+
+            if (completed.CountBy(path => path).FirstOrDefault(file => file.Value > 1).Key is { } shared)
+            {
+                throw new BackupException(
+                    $"two containers write to the SQLite file {shared}, each with a WAL of its own, "
+                    + "so no copy has all commits; bind the file's directory instead");
             }
         }
     }

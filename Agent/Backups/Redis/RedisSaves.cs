@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Docker.DotNet.Models;
 using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Contracts.Databases;
@@ -19,9 +18,7 @@ internal sealed partial class RedisSaves(IBackupContainers containers, TimeProvi
     {
         foreach (var writer in await containers.WritersAsync([volume], cancellationToken))
         {
-            if (writer is { IsPaused: false, TaskId: { } taskId }
-                && (await containers.ProcessesAsync(writer.Id, cancellationToken)).Any(Server().IsMatch)
-                && await SaveAsync(taskId, cancellationToken) is { } cause)
+            if (!writer.IsPaused && await AskAsync(writer, cancellationToken) is { } cause)
             {
                 return cause;
             }
@@ -36,21 +33,36 @@ internal sealed partial class RedisSaves(IBackupContainers containers, TimeProvi
         return reader.ReadToEnd().ReplaceLineEndings("\n");
     }
 
-    // The server replaces its command line with a title, so its flags are taken from the container's command.
-    private static IEnumerable<string> ArgumentsOf(ContainerConfig? config)
+    private async Task<string?> AskAsync(VolumeWriter writer, CancellationToken cancellationToken)
     {
-        var lines = new CommandLines(ServerCommands.VariablesOf(config?.Env ?? []));
-        return lines.CallsOf([.. config?.Entrypoint ?? [], .. config?.Cmd ?? []]).SelectMany(call => call);
+        if (writer.TaskId is null || await containers.InspectTaskAsync(writer.TaskId, cancellationToken) is not { } own)
+        {
+            return null;
+        }
+
+        // The server replaces its command line with a title, so its flags are taken from the container's command.
+        var lines = new CommandLines(ServerCommands.VariablesOf(own.Config?.Env ?? []));
+        var calls = lines.CallsOf([.. own.Config?.Entrypoint ?? [], .. own.Config?.Cmd ?? []]).ToList();
+        var listed = await containers.ProcessesAsync(writer.Id, cancellationToken);
+        var processes = listed.Count > 0 ? listed : calls.ConvertAll(call => string.Join(' ', call));
+        if (!processes.Any(Server().IsMatch))
+        {
+            return null;
+        }
+
+        // An image such as GitLab's has a Redis among many programs, which its user cannot configure for a login.
+        var cause = await SaveAsync(writer.TaskId, calls.SelectMany(call => call), cancellationToken);
+        return processes.All(line => Server().IsMatch(line) || Companion().IsMatch(line)) ? cause : null;
     }
 
-    private async Task<string?> SaveAsync(string taskId, CancellationToken cancellationToken)
+    private async Task<string?> SaveAsync(
+        string taskId, IEnumerable<string> arguments, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(Timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            var container = await containers.InspectTaskAsync(taskId, either.Token);
-            var spec = new ExecSpec { Command = { "/bin/sh", "-c", Script, "sh", ArgumentsOf(container?.Config) } };
+            var spec = new ExecSpec { Command = { "/bin/sh", "-c", Script, "sh", arguments } };
             var output = new OutputTail();
             await using var process = await containers.ExecAsync(taskId, spec, either.Token);
             var status = await process.RunAsync(output.WriteAsync, output.WriteAsync, either.Token);
@@ -69,4 +81,7 @@ internal sealed partial class RedisSaves(IBackupContainers containers, TimeProvi
     // A sentinel has no keys.
     [GeneratedRegex(@"^(\S*/)?(redis|valkey)-server( (?!.*sentinel)|$)")]
     private static partial Regex Server();
+
+    [GeneratedRegex(@"^(\S*/)?((ba|da|a)?sh|grep|tini|dumb-init|docker-init|(redis|valkey)-\S+)( |$)")]
+    private static partial Regex Companion();
 }

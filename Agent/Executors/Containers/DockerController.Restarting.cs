@@ -5,6 +5,7 @@ using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Agent.Lifecycle;
 using SwarmOrleans.Agent.Volumes;
 using SwarmOrleans.Contracts;
+using ContainerInspectResponse = Docker.DotNet.Models.ContainerInspectResponse;
 
 namespace SwarmOrleans.Agent.Executors;
 
@@ -30,10 +31,22 @@ internal sealed partial class DockerController : IRestartableContainer
             container.State!.Health!.Status = "starting";
         }
 
-        // Without a restart policy it stays down, and a backup reads only the file on the host.
-        await BoundDatabases.KeepCommitsAsync(engine.Client, container, cancellationToken);
+        await TryKeepCommitsAsync(container, cancellationToken);
         NoteHealth(container);
         return ContainerObservations.Of(container);
+    }
+
+    // Without a restart policy the container stays down, and a backup then reads only the file on the host.
+    private async Task TryKeepCommitsAsync(ContainerInspectResponse container, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await BoundDatabases.KeepCommitsAsync(engine.Client, container, cancellationToken);
+        }
+        catch (TaskException)
+        {
+            // A restart in place still has the journal, and the container's removal tries again.
+        }
     }
 
     IDisposable IRestartableContainer.Watch(string containerId, AsyncSignal changed, Action exited, TimeProvider time)

@@ -138,6 +138,12 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
     private async Task StartContainerAsync(CancellationToken cancellationToken)
     {
         await engine.ApiMounts.Attaching.WaitAsync(cancellationToken);
+        var cause = await SharedDatabases.FindRivalAsync(engine.Client, task, isOfOwnService: true, cancellationToken);
+        if (cause is not null && await RequireAsync(cancellationToken) is { State.Status: "created" })
+        {
+            throw new TaskException(cause);
+        }
+
         await NetworksReadyAsync(cancellationToken);
         await _names.TakeAsync(cancellationToken);
         var id = await _names.ResolveAsync(cancellationToken);

@@ -28,6 +28,13 @@ public sealed partial class DockerExecutor
             return null;
         }
 
+        var rival = await SharedDatabases.FindRivalAsync(
+            _engine.Client, task, isOfOwnService: false, cancellationToken);
+        if (rival is not null)
+        {
+            return new SuccessorRefusal(rival);
+        }
+
         var programs = new DockerContainerPrograms(_engine.Client, _isLocal);
         var id = await new ContainerName(task, _engine.Client.Containers).ResolveAsync(cancellationToken);
         if (await programs.DescribeAsync(id, cancellationToken) is not { } running)

@@ -19,13 +19,25 @@ internal static class BoundDatabases
         (container.Mounts ?? []).Where(mount => mount is { RW: true, Type: "bind" } && SqliteFiles.Is(mount.Source));
 
     /// <summary>Applies the journal of a paused container to a copy of its database.</summary>
-    /// <exception cref="IOException">The copy cannot take it.</exception>
-    public static async Task CompleteCopyAsync(
+    /// <returns>False if the container has none.</returns>
+    /// <exception cref="BackupException">The copy cannot take it.</exception>
+    public static async Task<bool> CompleteCopyAsync(
         DockerClient client, string containerId, MountPoint mount, string copy, CancellationToken cancellationToken)
     {
-        if (await FetchJournalAsync(client, containerId, mount, copy, cancellationToken) is { } journal)
+        if (await FetchJournalAsync(client, containerId, mount, copy, cancellationToken) is not { } journal)
+        {
+            return false;
+        }
+
+        try
         {
             SqliteFiles.Apply(copy, journal);
+            return true;
+        }
+        catch (UnusableDatabaseException e)
+        {
+            throw new BackupException(
+                $"cannot apply the journal of {mount.Source} to its copy: {e.Message}; bind its directory instead");
         }
     }
 

@@ -9,6 +9,8 @@ internal static class SqliteFiles
 {
     private const int DiskError = 10;
     private const int DiskFull = 13;
+    private const int VersionOffset = 18;
+    private const int WalVersion = 2;
 
     private static ReadOnlySpan<byte> Header => "SQLite format 3\0"u8;
 
@@ -16,25 +18,32 @@ internal static class SqliteFiles
     public static string[] JournalsOf(string database) => [$"{database}-wal", $"{database}-journal"];
 
     /// <summary>False too if the path cannot be read.</summary>
-    public static bool Is(string path)
+    public static bool Is(string path) => VersionOf(path) > 0;
+
+    /// <summary>Whether it is a database in WAL mode.</summary>
+    public static bool UsesWal(string path) => VersionOf(path) == WalVersion;
+
+    // The file format's write version; 0 for any other file.
+    private static int VersionOf(string path)
     {
         try
         {
             if (!File.Exists(path) || VolumeFiles.RealPath(path) is not { } real)
             {
-                return false;
+                return 0;
             }
 
             // Opening a pipe or a device could block, or have effects.
             using var parent = Entry.OpenRoot(Path.GetDirectoryName(real)!);
             using var entry = parent.Find(Entry.NameOf(Path.GetFileName(real)));
             using var file = entry is { Status.Kind: FileKind.Regular } ? entry.OpenContent() : null;
-            Span<byte> start = stackalloc byte[Header.Length];
-            return file is not null && RandomAccess.Read(file, start, 0) == start.Length && start.SequenceEqual(Header);
+            Span<byte> start = stackalloc byte[VersionOffset + 1];
+            var isRead = file is not null && RandomAccess.Read(file, start, 0) == start.Length;
+            return isRead && start.StartsWith(Header) ? start[VersionOffset] : 0;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return false;
+            return 0;
         }
     }
 

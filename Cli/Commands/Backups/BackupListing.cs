@@ -60,14 +60,14 @@ internal static class BackupListing
             "Last restored", "Status");
         foreach (var backup in backups)
         {
-            var good = backup.Status.LastGood;
+            var good = BackupDoubts.LastGoodOf(backup.Status);
             table.Add(
                 NameOf(backup),
                 backup.NodeName,
                 ModeOf(backup),
                 good is null ? "never" : Text.Time(good.Snapshot?.Time),
                 good?.Snapshot is null ? "" : ByteSize.Format(good.Snapshot.SizeBytes),
-                good is null ? "" : ByteSize.Format(good.AddedBytes),
+                good is null || DoubtOf(backup) is not null ? "" : ByteSize.Format(good.AddedBytes),
                 SpanOf(good?.Duration),
                 SpanOf(good?.Pause),
                 LastRestoreOf(backup.Status),

@@ -13,6 +13,18 @@ public static class BackupDoubts
     /// <summary>A snapshot's size without the files beside its dump.</summary>
     public static long OwnBytesOf(BackupSnapshot snapshot) => snapshot.SizeBytes - (snapshot.Contents?.FilesBytes ?? 0);
 
+    /// <summary>The last backup that is not in doubt; null for none.</summary>
+    public static BackupResult? LastGoodOf(BackupRecord record)
+    {
+        if (record.LastGood is not { Snapshot.Doubt: not BackupDoubt.None } doubtful)
+        {
+            return record.LastGood;
+        }
+
+        var good = doubtful.Predecessors.LastOrDefault(snapshot => snapshot.Doubt == BackupDoubt.None);
+        return good is null ? null : new BackupResult { Snapshot = good };
+    }
+
     /// <summary>The doubt as a clause about the backup.</summary>
     public static string Describe(BackupDoubt doubt) => doubt switch
     {

@@ -59,8 +59,8 @@ internal sealed class FakeContainers : IBackupContainers, IWatchdogLauncher, IWa
         return Task.CompletedTask;
     }
 
-    public Task AddJournalsAsync(string id, StagedVolume volume, CancellationToken cancellationToken) =>
-        Task.CompletedTask;
+    public Task<List<string>> AddJournalsAsync(string id, StagedVolume volume, CancellationToken cancellationToken) =>
+        Task.FromResult<List<string>>([]);
 
     public Task<IReadOnlyList<string>> ProcessesAsync(string id, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<string>>([]);

@@ -21,6 +21,9 @@ public enum BackupGap
     /// <summary>A bind mount on a file system that several machines mount, which no label names.</summary>
     SharedFileSystem,
 
+    /// <summary>A directory that no label names, and that has the target or the data of others in it.</summary>
+    Enclosing,
+
     /// <summary>A local volume whose driver options name a block device, and no directory.</summary>
     DriverOptions,
 

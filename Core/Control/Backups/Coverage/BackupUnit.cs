@@ -57,7 +57,7 @@ public sealed record BackupUnit(string Id, string Repository)
     public BackupGap Gap { get; init; }
 
     /// <summary>It is local data that cannot be backed up, and that has not opted out.</summary>
-    public bool FailsRuns => Gap is BackupGap.DriverOptions or BackupGap.UnstableName;
+    public bool FailsRuns => Gap is BackupGap.Enclosing or BackupGap.DriverOptions or BackupGap.UnstableName;
 
     /// <summary>The cause of <see cref="BackupGap.NotStreamed"/>.</summary>
     public string Refusal { get; init; } = "";
@@ -70,6 +70,7 @@ public sealed record BackupUnit(string Id, string Repository)
         BackupGap.BindMountsOff => "it is a bind mount, and backups were enabled with --bind-mounts=false",
         BackupGap.NoData => "it is a socket or a scratch path",
         BackupGap.SharedFileSystem => "it is on a network file system",
+        BackupGap.Enclosing => "it has the target or other backed-up paths in it, and no label names it",
         BackupGap.DriverOptions => "it has driver options",
         BackupGap.UnstableName => "its name depends on the node or the task",
         BackupGap.NoAffinity => "its service has the volume affinity none",

@@ -92,7 +92,8 @@ public static class BindUnits
     {
         var units = new List<BackupUnit>();
         var written = writers.Where(user => user.Mount is not null).Select(user => user.Source).ToHashSet();
-        while (writers.Find(IsCovered) is { Source: var root })
+        var enclosing = writers.Where(user => IsCovered(user) && Encloses(view, user, writers, readers)).ToHashSet();
+        while (writers.Find(user => IsCovered(user) && !enclosing.Contains(user)) is { Source: var root })
         {
             var users = Take(writers, root, []);
             var unit = Writable(root, users, Take(readers, root, []));
@@ -130,6 +131,23 @@ public static class BindUnits
         bool IsCovered(MountUser user) => BindMounts.GapOf(view, user) == BackupGap.None;
     }
 
+    // A file manager binds all of /srv. One unit for that would end the separate backups and restores of what is below.
+    private static bool Encloses(StoreView view, MountUser outer, List<MountUser> writers, List<MountUser> readers)
+    {
+        if (BindMounts.IsAskedFor(view, outer))
+        {
+            return false;
+        }
+
+        var target = LocalMounts.Normalize(view.Find<BackupTarget>(BackupTarget.RowId)?.Access?.Url ?? "");
+        var stack = ProblemObjects.StackOf(outer.Service);
+        var below = writers.Concat(readers)
+            .Where(user => user.Source != outer.Source && MountFacts.IsWithin(user.Source, outer.Source))
+            .Where(user => BindMounts.GapOf(view, user) == BackupGap.None);
+        return LocalMounts.Overlap(target, outer.Source)
+            || below.Any(user => BindMounts.IsAskedFor(view, user) || ProblemObjects.StackOf(user.Service) != stack);
+    }
+
     private static BackupUnit Writable(string root, List<MountUser> writers, List<MountUser> readers)
     {
         var nested = NestedIn(root, writers.Concat(readers));
@@ -150,7 +168,8 @@ public static class BindUnits
     private static BackupUnit LeftOut(StoreView view, List<MountUser> users)
     {
         var chooser = users.Where(user => user.Mount is not null).MaxBy(user => user.Mode) ?? users[0];
-        var gap = BindMounts.GapOf(view, chooser);
+        var gaps = users.ConvertAll(user => BindMounts.GapOf(view, user));
+        var gap = gaps.Contains(BackupGap.None) ? BackupGap.Enclosing : gaps[users.IndexOf(chooser)];
         return BackupUnits.Create(chooser.Source, users, chooser) with { Repository = "", Gap = gap };
     }
 

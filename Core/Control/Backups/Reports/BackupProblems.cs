@@ -93,7 +93,7 @@ public static class BackupProblems
             retry = run;
         }
 
-        var last = status.LastGood is { } good
+        var last = BackupDoubts.LastGoodOf(status) is { } good
             ? $"the last good one is from {good.Snapshot.Time.ToDateTimeOffset():u}"
             : "there is no good one";
         if (status.Error.Length > 0)

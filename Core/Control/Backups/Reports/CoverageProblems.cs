@@ -43,7 +43,8 @@ internal static class CoverageProblems
         var name = (unit.Service ?? unit.Services.ElementAtOrDefault(0))?.Spec.Annotations.Name;
         return unit.Gap switch
         {
-            BackupGap.SharedFileSystem => $"add \"{unit.Volume}=live\" to the label {Label} of service {name}",
+            BackupGap.SharedFileSystem or BackupGap.Enclosing =>
+                $"add \"{unit.Volume}=live\" to the label {Label} of service {name}",
             BackupGap.NoAffinity => $"give service {name} the volume affinity require or prefer",
             BackupGap.DriverOptions => "mount its disk on the node, and bind a directory of that disk",
             BackupGap.UnstableName => "name it by {{.Task.Slot}}, or without a template",

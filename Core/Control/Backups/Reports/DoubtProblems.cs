@@ -22,11 +22,17 @@ internal static class DoubtProblems
         var detail = last.Doubt == BackupDoubt.Unsaved && record.Warning.Length > 0 ? $": {record.Warning}" : "";
         var cause = $"the backup of {unit.Title} is doubtful, because {BackupDoubts.Describe(last.Doubt)}{detail}";
         var name = CommandWords.Quote(unit.Name);
+        var wasRestored = view.All<VolumeRestore>().Any(row => row.Volume == unit.Volume
+            && row.TargetNodeId == unit.NodeId
+            && row.Progress is { Outcome: RestoreProgress.Types.Outcome.Succeeded, EndedAt: { } end }
+            && end > last.Time);
         Remedy[] remedies =
         [
-            RestoreOf(view, unit, "if the data is damaged or was deleted by mistake").If(detail.Length == 0),
+            Remedy.Run("back up the restored data", $"backup run {name}").If(wasRestored),
+            RestoreOf(view, unit, "if the data is damaged or was deleted by mistake")
+                .If(detail.Length == 0 && !wasRestored),
             Remedy.Run("remove the cause, and take another", $"backup run {name}")
-                .If(last.Doubt != BackupDoubt.Emptied),
+                .If(last.Doubt != BackupDoubt.Emptied && !wasRestored),
             Remedy.Run("if the content is right, accept it", $"backup accept {name}")
                 .Losing("the last good backup, once it expires"),
         ];

@@ -16,6 +16,7 @@ internal static class RestoreUndos
     /// <summary>Whether the name is that of its project, its volume or its restore.</summary>
     public static bool IsNamed(VolumeRestore row, string name) => row.Progress is { } progress
         && (row.Volume == LocalMounts.Normalize(name)
+            || (row.Bind is not null && row.ClaimIds.Any(id => id.Split('/', 3)[^1] == name))
             || progress.Projects.Contains(name)
             || (name.Length >= MinIdLength && progress.GroupId.StartsWith(name, StringComparison.Ordinal)));
 

@@ -15,7 +15,11 @@ public static class VolumeRestores
     public static VolumeRestore For(StoreView view, VolumeOperation operation, string id)
     {
         OperationPlans.RequireAgent(view, operation.TargetNodeId);
-        var claims = view.LocalVolumes.ClaimsOf(operation.Volumes[0]).Where(c => operation.NodeIds.Contains(c.NodeId));
+        var ofGlobals = GlobalMounts.WritersIn(view).Select(user => user.Claim)
+            .Where(claim => claim.Volume == operation.Volumes[0] && claim.NodeId == operation.TargetNodeId);
+        var claims = view.LocalVolumes.ClaimsOf(operation.Volumes[0])
+            .Where(claim => operation.NodeIds.Contains(claim.NodeId))
+            .Concat(ofGlobals);
         return new VolumeRestore
         {
             Id = id,

@@ -65,9 +65,11 @@ public static class BackupExpectations
     private static DatabaseKind? ServerOf(MountUser user) =>
         user.Service?.ActiveSpec().Task.Container is { } container ? DatabaseSpecs.KindOf(container) : null;
 
-    // Queues run empty, and caches are cleared.
+    // Queues run empty, caches are cleared, and logs are rotated.
     private static bool MayRunEmpty(MountUser user) =>
-        ServerOf(user) == DatabaseKind.Redis || DataMounts.IsScratch(user.Mount!.Target);
+        ServerOf(user) == DatabaseKind.Redis
+        || DataMounts.IsScratch(user.Mount!.Target)
+        || Path.GetFileName(DataMounts.TargetOf(user.Mount)) is "log" or "logs";
 
     private static bool ServerFails(StoreView view, MountUser user, DateTimeOffset now)
     {

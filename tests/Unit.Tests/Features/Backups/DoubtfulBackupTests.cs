@@ -50,6 +50,7 @@ public sealed class DoubtfulBackupTests : BackupWorldTest
 
         await CtlAsync("backup accept db --detach");
         await PassAsync(6);
+        Swarm.Time.Advance(TimeSpan.FromDays(31));
         await RunWithAsync(5);
 
         Assert.Null(Doubt);
@@ -127,7 +128,7 @@ public sealed class DoubtfulBackupTests : BackupWorldTest
     {
         World.SizeBytes = 1000;
         await CtlAsync($"service create --name db --image {image} --mount type=volume,src=db,dst={path}");
-        await EnableAsync("/target --keep-last 1");
+        await EnableAsync("/target --keep-last 1 --keep-daily 0 --keep-weekly 0 --keep-monthly 0");
     }
 
     private Task RunWithAsync(long size)
