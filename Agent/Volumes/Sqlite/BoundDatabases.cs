@@ -51,11 +51,11 @@ internal static class BoundDatabases
             return;
         }
 
-        var endedAt = DateTimeOffset.Parse(state.FinishedAt, CultureInfo.InvariantCulture);
         foreach (var mount in Of(container).Where(mount => !BindsJournal(container, mount)))
         {
             try
             {
+                var endedAt = DateTimeOffset.Parse(state.FinishedAt, CultureInfo.InvariantCulture);
                 await KeepCommitsAsync(client, container.ID, mount, endedAt, cancellationToken);
             }
             catch (UnusableDatabaseException)
