@@ -48,8 +48,10 @@ internal static class AffinityRules
         var isBeingGathered = common.Count == 0 && locations.TrueForAll(l => l.Source == LocationSource.OwnClaim)
             && locations.Exists(l => table.MarkOf(l.NodeIds[0], l.Volume) == VolumeCopy.Types.Mark.Chosen);
         var isRequired = demand.Policy == VolumeAffinity.Require && required.Count > 0;
+
+        // The remedies of a wait name the first volume, so that must not be a scratch one.
         return isRequired || operations.Count > 0 || isBeingGathered
-            ? Require(locations, common, nodes)
+            ? Require([.. locations.OrderBy(location => demand.IsOptional(location.Volume))], common, nodes)
             : Prefer(demand, locations, table, nodes);
     }
 

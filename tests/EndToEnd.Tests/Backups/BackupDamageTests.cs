@@ -109,6 +109,9 @@ public sealed class BackupDamageTests : BackupLabTest
             $"service create --name web --image tiny --mount type=volume,src={Volume},dst=/data "
             + $"--label swarmorleans.backup={mode} --pull-policy never --detach=false");
         await Node.ShellAsync($"head -c 400000 /dev/urandom > photo; echo note > note; cp photo note {DataOf(Volume)}");
+
+        // Without these bytes, a backup that lacks the photo would be doubtful.
+        await Node.ShellAsync($"head -c 50000 /dev/zero > {DataOf(Volume)}/zeros");
         Target = Directory.CreateDirectory(Path.Combine(Lab.Directory, "target")).FullName;
         await EnableAsync();
         return (await LastGoodAsync(Volume)).Snapshot.Id;

@@ -43,7 +43,7 @@ public sealed class BindBackupTests : BackupLabTest
         await StepAsync("no mount point is crossed, and gaps are shown", async () =>
         {
             Assert.Contains($"are not backed up: {Shop}/media/share", await CtlAsync("backup ls"));
-            await host.UntilPrintsAsync("swarmctl doctor || true", "/var/lib/outside=pause");
+            Assert.Equal("/_data /_data/file", await FilesOfAsync("/var/lib/outside"));
             Assert.Equal("/_data /_data/link /_data/small /_data/small/photo", await FilesOfAsync($"{Shop}/media"));
             Assert.Equal("/shop /shop/compose.yaml /shop/index.html", await FilesOfAsync(Shop));
             await CtlAsync($"backup verify {Shop}/notes.txt");
@@ -74,7 +74,7 @@ public sealed class BindBackupTests : BackupLabTest
         await StepAsync("a directory that starts again empty is not the latest backup", async () =>
         {
             await InShopAsync("swarmctl compose stop; rm -r media; mkdir media");
-            await CtlAsync($"backup run {Shop}/media");
+            Assert.Contains("doubtful", await FailsAsync(host, $"swarmctl backup run {Shop}/media"));
             var restore = $"swarmctl volume restore {Shop}/media --from-backup latest --force";
             Assert.Contains("empty", await FailsAsync(host, restore));
         });
