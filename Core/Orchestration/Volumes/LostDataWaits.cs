@@ -32,7 +32,9 @@ internal static class LostDataWaits
         var replaced = SharedDirectoriesOf(work, task).SelectMany(work.VolumeRows)
             .OfType<VolumeCopy>()
             .FirstOrDefault(copy => copy.NodeId == task.NodeId && copy.IsReplaced());
-        if (replaced is null)
+
+        // A container that has ended no longer holds the directory, so nothing is gained by keeping its task.
+        if (replaced is null || !task.HasLiveContainer())
         {
             return null;
         }
