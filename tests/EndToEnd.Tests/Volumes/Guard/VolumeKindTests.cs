@@ -53,12 +53,12 @@ public sealed class VolumeKindTests : BackupLabTest
         ("restore", () => CtlAsync("backup restore shop --force"), "1 1 1 1"),
         ("reboot without the disk", () => RebootAsync(mounts: false), "1 1 waits waits"),
         ("backup without the disk", FailToBackUpAsync, "1 1 waits waits"),
-        ("release without the disk", () => ShellAsync($"{Release} -d"), "1 1 waits waits"),
+        ("release without the disk", () => StartWithoutDiskAsync($"{Release} -d"), "1 1 waits waits"),
         ("the disk returns", MountAsync, "1 1 1 1"),
         ("prune and undo", PruneAndUndoAsync, "2 2 2 2"),
         ("down and up", () => ShellAsync($"{Down}; {Up}"), "2 2 2 2"),
         ("stop, unmount and start", UnmountAsync, "2 2 waits waits"),
-        ("down and up without the disk", () => ShellAsync($"{Down}; {Up} -d"), "2 2 waits waits"),
+        ("down and up without the disk", () => StartWithoutDiskAsync($"{Down}; {Up} -d"), "2 2 waits waits"),
         ("the disk returns again", MountAsync, "2 2 2 2"),
         ("emptied by the user", () => ShellAsync($"{Stop}; rm {Disk}/*/rows; {Release}"), "2 2 empty empty"),
         ("reboot while empty", () => RebootAsync(mounts: true), "2 2 empty empty"),
@@ -110,7 +110,14 @@ public sealed class VolumeKindTests : BackupLabTest
     {
         await ShellAsync($"{Stop}; umount {Disk}");
         await FailToBackUpAsync();
-        await ShellAsync($"{Up} -d");
+        await StartWithoutDiskAsync($"{Up} -d");
+    }
+
+    // "up -d" fails if the release has failed before the command returns, and warns otherwise. Both name the cause.
+    private async Task StartWithoutDiskAsync(string line)
+    {
+        var result = await TryAsync(Machine, $"cd shop; {line}");
+        Assert.Contains($"{Disk} is not mounted", result.StandardOutput);
     }
 
     private async Task RebootAsync(bool mounts)
