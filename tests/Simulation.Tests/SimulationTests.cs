@@ -30,10 +30,12 @@ public sealed class SimulationTests
         new Campaign("cutoff", seed => new CutOff(seed).Run()).Run("1-4");
 
     [Fact]
-    public void Schedule_ThroughLeaderChanges_RunsEachDueTimeOnce() => new Campaign("schedule", seed => new ScheduledJob().Run(seed)).Run("1-3");
+    public void Schedule_ThroughLeaderChanges_RunsEachDueTimeOnce() =>
+        new Campaign("schedule", seed => new ScheduledJob().Run(seed)).Run("1-3");
 
     [Fact]
-    public void Dependencies_ThroughLeaderChanges_MigrateFirst() => new Campaign("dependencies", seed => new Migration().Run(seed)).Run("1-3");
+    public void Dependencies_ThroughLeaderChanges_MigrateFirst() =>
+        new Campaign("dependencies", seed => new Migration().Run(seed)).Run("1-3");
 
     [Fact]
     public void Releases_ThroughLeaderChanges_HaveTheSameOutcomes() =>
