@@ -1,4 +1,5 @@
 using Docker.DotNet;
+using SwarmOrleans.Agent.Docker;
 using SwarmOrleans.Contracts;
 
 namespace SwarmOrleans.Agent.Volumes;
@@ -10,7 +11,6 @@ namespace SwarmOrleans.Agent.Volumes;
 internal static class SharedDatabases
 {
     private const string ServiceLabel = "com.docker.swarm.service.id";
-    private const string TaskLabel = "com.docker.swarm.task.id";
 
     /// <param name="client">The engine.</param>
     /// <param name="task">A task that is to start beside its own service, or to stop beside another.</param>
@@ -29,7 +29,7 @@ internal static class SharedDatabases
             var rival = (await MountingContainers.ListAsync(client, file, cancellationToken))
                 .Where(container => container.State is "running" or "paused")
                 .Where(container => MountingContainers.Writes(container, file))
-                .Where(container => LabelOf(container.Labels, TaskLabel) != task.Id)
+                .Where(container => container.TaskId() != task.Id)
                 .FirstOrDefault(other => isOfOwnService == (LabelOf(other.Labels, ServiceLabel) == task.ServiceId));
             if (rival is not null)
             {

@@ -118,6 +118,8 @@ public sealed class VolumeKindTests : BackupLabTest
     {
         var result = await TryAsync(Machine, $"cd shop; {line}");
         Assert.Contains($"{Disk} is not mounted", result.StandardOutput);
+        var hasReleaseFailed = Regex.IsMatch(result.StandardOutput, @"Error: release \d+ has failed");
+        Assert.Equal(hasReleaseFailed ? 255 : 0, result.ExitCode);
     }
 
     private async Task RebootAsync(bool mounts)
