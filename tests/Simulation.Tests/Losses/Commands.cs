@@ -4,7 +4,6 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
-using SwarmOrleans.Silo.OffsiteBackups;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Simulation.Guarding;
 using SwarmOrleans.Tests.Simulation.Restores;
@@ -72,7 +71,7 @@ internal sealed class Commands(Project project)
         return shown;
     }
 
-    private async Task<List<VolumeRestore>> RestoreVolumeAsync(Words words)
+    private Task<List<VolumeRestore>> RestoreVolumeAsync(Words words)
     {
         var request = new RestoreFromBackupRequest
         {
@@ -83,13 +82,13 @@ internal sealed class Commands(Project project)
             FromNodeId = words.Value("--from"),
             Force = words.Has("--force"),
         };
-        return [await Shop.Get<RestorePlanner>().StartAsync(request, default)];
+        return Shop.BeginVolumeAsync(request);
     }
 
     private Task<List<VolumeRestore>> UndoAsync(Words words)
     {
         var request = new NamedRestoreRequest { Name = words.Name, Only = { words.Values("--only") } };
-        return Shop.Get<RestoreWrites>().UndoAsync(request, default);
+        return Shop.BeginUndoAsync(request);
     }
 
     private async Task<List<VolumeRestore>> ChooseCopyAsync(Words words)

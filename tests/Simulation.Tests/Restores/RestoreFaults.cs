@@ -77,7 +77,7 @@ internal sealed class RestoreFaults(int seed, InjectedBug bug = InjectedBug.None
             await _shop.ReturnAsync("w01");
         }
 
-        var undo = await _shop.Get<RestoreWrites>().UndoAsync(new() { Name = Shop.Name }, default);
+        var undo = await _shop.BeginUndoAsync(new() { Name = Shop.Name });
         if (!await DisturbAsync(
             undo, _step is Step.Loading or Step.Reverting ? Step.Installing : _step, Backup, Former))
         {

@@ -143,22 +143,35 @@ internal sealed class Shop(SimWorld world)
         () => View.LocalVolumes.ActiveOperations.Count == 0
             && View.All<BackupRecord>().All(r => r is { IsRequested: false, IsRunning: false, Error.Length: 0 }));
 
-    public async Task<List<VolumeRestore>> BeginAsync(StartRestoreRequest? request = null)
+    public Task<List<VolumeRestore>> BeginAsync(StartRestoreRequest? request = null)
     {
         request ??= new StartRestoreRequest { Project = Name, Force = true };
-        return [.. (await Get<RestorePlanner>().StartAsync(request, default)).Volumes];
+        return PlanRecords.RecordAsync(RequestAsync());
+
+        async Task<List<VolumeRestore>> RequestAsync() =>
+            [.. (await Get<RestorePlanner>().StartAsync(request, default)).Volumes];
     }
+
+    public Task<List<VolumeRestore>> BeginVolumeAsync(RestoreFromBackupRequest request)
+    {
+        return PlanRecords.RecordAsync(RequestAsync());
+
+        async Task<List<VolumeRestore>> RequestAsync() => [await Get<RestorePlanner>().StartAsync(request, default)];
+    }
+
+    public Task<List<VolumeRestore>> BeginUndoAsync(NamedRestoreRequest undo) =>
+        PlanRecords.RecordAsync(Get<RestoreWrites>().UndoAsync(undo, default));
 
     public async Task<List<VolumeRestore>> RestoreAsync(StartRestoreRequest? request = null) =>
         await SucceedAsync((await BeginAsync(request))[0]);
 
     public async Task<List<VolumeRestore>> RestoreAsync(RestoreFromBackupRequest request) =>
-        await SucceedAsync(await Get<RestorePlanner>().StartAsync(request, default));
+        await SucceedAsync((await BeginVolumeAsync(request))[0]);
 
     public async Task<List<VolumeRestore>> UndoAsync(string name = Name, bool allowsPartial = false)
     {
         var request = new NamedRestoreRequest { Name = name, AllowsPartial = allowsPartial };
-        return await SucceedAsync((await Get<RestoreWrites>().UndoAsync(request, default))[0]);
+        return await SucceedAsync((await BeginUndoAsync(request))[0]);
     }
 
     public async Task<List<VolumeRestore>> EndOfAsync(VolumeRestore row)

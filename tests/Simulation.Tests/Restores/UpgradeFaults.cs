@@ -89,7 +89,7 @@ internal sealed class UpgradeFaults(int seed)
         _shop.EditDatabase += spec => spec.Annotations.Labels["swarmorleans.leave-data"] = "db";
         await DeployRefusedAsync();
 
-        var undo = await _shop.Get<RestoreWrites>().UndoAsync(new() { Name = Shop.Name }, default);
+        var undo = await _shop.BeginUndoAsync(new() { Name = Shop.Name });
         Assert.Contains(undo[0].Plan.Warnings, text => text.Contains("loses all", StringComparison.Ordinal));
         if (!await DisturbAsync(undo, _step == Step.Reverting ? Step.Installing : _step))
         {
