@@ -47,7 +47,7 @@ internal sealed class BackupControlService(
 
     public override Task<VolumeRestore> RestoreFromBackup(
         RestoreFromBackupRequest request, ServerCallContext context) =>
-        AnswerAsync(() => restores.StartAsync(request, context.CancellationToken));
+        AnswerAsync(async () => (await restores.StartAsync(request, context.CancellationToken)).Volumes[0]);
 
     public override Task<VolumeRestore> GetVolumeRestore(GetVolumeRestoreRequest request, ServerCallContext context) =>
         AnswerAsync(() => FindRestoreAsync(request.Id, context.CancellationToken));

@@ -19,13 +19,12 @@ internal static class OffsiteBackupServices
         services.AddSingleton<RepositoryChecker>();
         services.AddSingleton<StoppedBackups>();
         services.AddSingleton<IBackupRunner, BackupRunner>();
-        services.AddSingleton<DumpPlanner>();
+        services.AddSingleton<IRestoreInquiry, RestoreInquiry>();
         services.AddSingleton<MachineProbes>();
         services.AddSingleton<CatalogReader>();
         services.AddSingleton<SilentNodes>();
         services.AddSingleton<RestorePlanner>();
         services.AddSingleton<RestoreJobs>();
-        services.AddSingleton<UpgradeWrites>();
         services.AddSingleton<BackupVerifier>();
         services.AddSingleton<BackupWrites>();
         services.AddContinuousBackups();

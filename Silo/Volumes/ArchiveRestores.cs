@@ -2,19 +2,20 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Store;
-using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
 using Verb = SwarmOrleans.Contracts.RestoreCommand.Types.Verb;
 
 namespace SwarmOrleans.Silo.LocalVolumes;
 
 /// <summary>Passes a client's archive to its node, and leaves the rest of the restore to the leader.</summary>
 internal sealed class ArchiveRestores(
-    ISwarmStore store, RestoreWrites writes, RestoreAgents agents, IIdSource ids, TimeProvider time)
+    ISwarmStore store, RestorePlanner planner, RestoreWrites writes, RestoreAgents agents)
 {
     public async Task<VolumeOperation> BeginAsync(
         VolumeOperation approved, LocalVolumeRequest request, NodeStream client, CancellationToken cancellationToken)
     {
-        var row = Plan(store.Current, approved, request);
+        var archive = new ArchiveImport(approved, request.DiscardsFormer);
+        var restore = (await planner.PlanAsync(archive, cancellationToken)).Single();
+        var row = restore.Rows[0];
         var isStored = false;
         string? error = null;
         try
@@ -32,17 +33,8 @@ internal sealed class ArchiveRestores(
 
         async Task StoreAsync()
         {
-            await writes.BeginAsync([row], CancellationToken.None);
+            await writes.BeginAsync(restore, CancellationToken.None);
             isStored = true;
         }
-    }
-
-    private VolumeRestore Plan(StoreView view, VolumeOperation approved, LocalVolumeRequest request)
-    {
-        var planned = VolumeRestores.For(view, approved, ids.NewId());
-        var row = RestoreRows.Prepare(view, planned, ids.NewId(), approved.ServiceIds);
-        row.Progress.Source = Source.Archive;
-        RestoreRows.Group(view, [row], new RestorePlan { DiscardsFormer = request.DiscardsFormer }, time.GetUtcNow());
-        return row;
     }
 }

@@ -18,9 +18,8 @@ internal sealed class WalRestores(
 
     /// <summary>The continuous backups under a name; null if it has none, or the wish needs none.</summary>
     public async Task<WalContents?> ReadForAsync(
-        VolumeRestore row, BackupCatalog catalog, RestoreWish wish, CancellationToken cancellationToken)
+        StoreView view, VolumeRestore row, BackupCatalog catalog, RestoreWish wish, CancellationToken cancellationToken)
     {
-        var view = store.Current;
         var streams = ReplayRules.StreamsOf(view, catalog.Volume);
         if (streams.Count == 0 || !wish.NeedsWal(view, row, catalog.Scheduled))
         {
@@ -28,7 +27,7 @@ internal sealed class WalRestores(
         }
 
         // The old server may return at any time, and must not add to what has been shown as the end (BAK-94).
-        var seals = !wish.Request.DryRun && row.Progress?.IsSourceLost == true
+        var seals = !wish.Request.DryRun && row is { Progress.IsSourceLost: true, IsRecovery: false }
             && (wish.WantsLastCommit(view, row) || wish.Ids.Any(WalPoints.IsEnd));
         var spools = await ReadSpoolsAsync(streams, seals ? [.. row.ClaimIds] : [], wish.Before, cancellationToken);
         return new WalContents(await ReadAsync(catalog.Volume, cancellationToken), spools);

@@ -1,5 +1,4 @@
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Silo.Streams;
 using SwarmOrleans.Store;
@@ -29,23 +28,6 @@ internal sealed class MachineProbes(INodeStreams streams, TimeProvider time)
             Probes = (uint)paths.Count(path => path is not null),
             ReachedBy = { probers.Where((_, i) => paths[i] is { Problem: "" }).Select(node => node.DisplayName()) },
         };
-    }
-
-    /// <summary>Its containers may take writes that the restored data would lack.</summary>
-    /// <exception cref="UseCaseException">A lost machine of these restores still answers.</exception>
-    public async Task RequireSilentAsync(
-        StoreView view, IEnumerable<VolumeRestore> rows, CancellationToken cancellationToken)
-    {
-        var lost = rows.Where(row => row.Progress?.IsSourceLost == true).Select(row => row.SourceNodeId).Distinct();
-        foreach (var node in lost.Select(view.Find<Node>).OfType<Node>())
-        {
-            if ((await ProbeAsync(view, node.Id, cancellationToken)).ReachedBy is [var witness, ..])
-            {
-                throw UseCaseException.Precondition(
-                    $"{node.DisplayName()} is DOWN, but its machine still answers {witness}, and its containers may "
-                    + "take writes that the restored data would lack; start its swarmd, or power it off");
-            }
-        }
     }
 
     // Null if the node has not probed.

@@ -194,7 +194,8 @@ internal sealed class RestoreJobs(
     {
         try
         {
-            await rows.TryAsync(await planner.BeginRecoveryAsync(row, cancellationToken), cancellationToken);
+            var plan = await planner.PlanAsync(new RecoveredVolume(row), cancellationToken);
+            await rows.TryAsync(RecoveryRestores.Begin(store.Current, row, plan), cancellationToken);
             return null;
         }
         catch (Exception e) when (BackupOutcome.IsExpected(e) && !cancellationToken.IsCancellationRequested)

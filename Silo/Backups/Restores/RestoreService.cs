@@ -9,14 +9,14 @@ namespace SwarmOrleans.Silo.OffsiteBackups;
 
 /// <summary>Restores of projects and nodes, and what they set aside, over gRPC.</summary>
 internal sealed class RestoreService(
-    ISwarmStore store, RestorePlanner planner, RestoreWrites writes, UpgradeWrites upgrades, MachineProbes machines)
+    ISwarmStore store, RestorePlanner planner, RestoreWrites writes, MachineProbes machines)
     : RestoreControl.RestoreControlBase
 {
     public override Task<VolumeRestoreList> StartRestore(StartRestoreRequest request, ServerCallContext context) =>
-        BackupControlService.AnswerAsync(() => planner.StartAsync(request, context.CancellationToken));
+        StartAsync(request, context);
 
     public override Task<VolumeRestoreList> UndoRestore(NamedRestoreRequest request, ServerCallContext context) =>
-        AnswerAsync(() => writes.UndoAsync(request, context.CancellationToken));
+        StartAsync(request, context);
 
     public override Task<VolumeRestoreList> DiscardSetAside(NamedRestoreRequest request, ServerCallContext context) =>
         AnswerAsync(() => writes.DiscardAsync(request.Name, context.CancellationToken));
@@ -26,7 +26,7 @@ internal sealed class RestoreService(
 
     public override Task<VolumeRestoreList> UpgradeDatabase(
         UpgradeDatabaseRequest request, ServerCallContext context) =>
-        AnswerAsync(() => upgrades.BeginAsync(request, context.CancellationToken));
+        StartAsync(request, context);
 
     public override Task<ProbeMachineResponse> ProbeMachine(ProbeMachineRequest request, ServerCallContext context) =>
         BackupControlService.AnswerAsync(async () =>
@@ -38,6 +38,9 @@ internal sealed class RestoreService(
 
     private static Task<VolumeRestoreList> AnswerAsync(Func<Task<List<VolumeRestore>>> call) =>
         BackupControlService.AnswerAsync(async () => new VolumeRestoreList { Volumes = { await call() } });
+
+    private Task<VolumeRestoreList> StartAsync(RestoreOrder order, ServerCallContext context) =>
+        BackupControlService.AnswerAsync(() => planner.StartAsync(order, context.CancellationToken));
 
     private async Task<List<VolumeRestore>> FindAsync(string id, CancellationToken cancellationToken)
     {

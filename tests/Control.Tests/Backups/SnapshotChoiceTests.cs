@@ -33,7 +33,7 @@ public sealed class SnapshotChoiceTests
         AssertRefused(_choice, "backup 2 of volume data is damaged");
         Assert.Equal("1", LatestOf(_choice with { SkipsUnreadable = true }));
         Assert.Equal("1", LatestOf(_choice with { IsStrict = true }));
-        Assert.Contains("is damaged", Assert.Single(_choice.DoubtsAbout(_snapshots, _snapshots[0])));
+        Assert.Contains("is damaged", Assert.Single(_choice.DoubtsAbout(_snapshots, _snapshots[0])).Text);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class SnapshotChoiceTests
         var choice = _choice with { Lineage = "second" };
 
         AssertRefused(choice, "started again empty");
-        Assert.Contains("started again empty", Assert.Single(choice.DoubtsAbout(_snapshots, _snapshots[1])));
+        Assert.Contains("started again empty", Assert.Single(choice.DoubtsAbout(_snapshots, _snapshots[1])).Text);
         Assert.Equal("2", LatestOf(choice with { IsChosen = true }));
 
         _snapshots[1].Time.Seconds = 30 * 24 * 60 * 60;

@@ -19,7 +19,7 @@ public sealed class MovedDirectoryTests
         BoundProject.Record(world);
         await world.DeployAsync(BoundProject.Spec("app", "/shop/old /shop/b/data"));
         var rows = BindUnits.Of(world.View).ConvertAll(unit => RestoreRows.Of(world.View, unit, "a", ids));
-        RestoreRows.Group(world.View, rows, new RestorePlan(), world.Now);
+        RestoreGroups.Of(world.View, new(rows, new RestorePlan(), []), world.Now);
         foreach (var row in rows)
         {
             var ended = RestoreCommands.Answered(row, new() { Content = RestoreContent.Restored, AsidePath = "/a" });
@@ -30,9 +30,7 @@ public sealed class MovedDirectoryTests
 
         await world.UpdateAsync("app", BindPresentPath);
 
-        var writes = new RestoreWrites(world.Store, world, null!, ids, TimeProvider.System);
-        var refusal = await Assert.ThrowsAsync<UseCaseException>(
-            () => writes.UndoAsync(new() { Name = "shop" }, CancellationToken.None));
+        var refusal = Assert.Throws<UseCaseException>(() => RestoreUndos.Of(world.View, new() { Name = "shop" }, ids));
         Assert.Contains("now bind another path than /shop/old", refusal.Message);
     }
 
@@ -52,13 +50,13 @@ public sealed class MovedDirectoryTests
         await world.UpdateAsync("app", BindPresentPath);
         var row = RestoreRows.OfBind(world.View, new() { Volume = Present }, new RandomIdSource(new Random(2)));
         var wanted = new StartRestoreRequest { Before = new() { Seconds = before }, Snapshots = { id } };
-        var warnings = new List<string>();
+        var warnings = new List<RestoreWarning>();
 
         var former = MovedDirectories.FormerPathsOf(world.View, row).ConvertAll(path => BackupOf(path, lineage, 10));
         var chosen = MovedDirectories.Choose(world.View, BackupOf(Present, "same", 20), former, wanted, warnings);
 
         Assert.Equal(isTaken ? earlier : Present, chosen.Choice.Volume);
-        Assert.Equal(isTaken || before < 20, warnings.Any(warning => warning.Contains(earlier)));
+        Assert.Equal(isTaken || before < 20, warnings.Any(warning => warning.Text.Contains(earlier)));
 
         RestoreCandidates BackupOf(string path, string of, int time) => new(
             row,

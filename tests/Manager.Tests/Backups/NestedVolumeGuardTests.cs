@@ -118,8 +118,8 @@ public sealed class NestedVolumeGuardTests
     {
         var row = RestoreRows.Of(_world.View, Data, node, new RandomIdSource(new Random(2)));
         var plan = new RestorePlan();
-        RestoreRows.SetSnapshot(_world.View, row, backup, plan);
-        RestoreRows.Group(_world.View, [row], plan, _world.Now);
+        RestoreRows.SetSnapshot(_world.View, row, backup);
+        RestoreGroups.Of(_world.View, new([row], plan, []), _world.Now);
         return plan;
     }
 }

@@ -303,7 +303,7 @@ public sealed class RecoveryTests
         var plan = SourcePlans.Of(_world.View, catalogs, RestoreWish.OfRecovery(_world.View, _world.Now));
 
         Assert.Equal("good", plan.Sources[0].Snapshot!.Id);
-        Assert.Contains("because a restore has replaced its content", Assert.Single(plan.Warnings));
+        Assert.Contains("because a restore has replaced its content", Assert.Single(plan.Warnings).Text);
     }
 
     [Theory]

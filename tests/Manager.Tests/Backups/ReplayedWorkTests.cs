@@ -15,7 +15,7 @@ public sealed class ReplayedWorkTests
         var move = await world.Operations.CheckAsync(VolumeOperation.Types.Type.Move, request, CancellationToken.None);
         move = await world.Operations.StartAsync(move, request, CancellationToken.None);
         var row = RestoreRows.Prepare(world.View, new() { Id = "r", Volume = "files", TargetNodeId = "a" }, "o", []);
-        RestoreRows.Group(world.View, [row], new RestorePlan { DiscardsFormer = true }, world.Now);
+        RestoreGroups.Of(world.View, new([row], new RestorePlan { DiscardsFormer = true }, []), world.Now);
         world.Commit(new StoreTransaction().Create(row));
 
         var entry = new StoreTransaction().BeginNewHistory();

@@ -18,7 +18,7 @@ public sealed class RestoreStepTests
             new() { Id = "volume", Volume = "data", TargetNodeId = "a" },
         ];
         var rows = planned.ConvertAll(row => RestoreRows.Prepare(world.View, row, row.Id, []));
-        RestoreRows.Group(world.View, rows, new RestorePlan(), DateTimeOffset.UnixEpoch);
+        RestoreGroups.Of(world.View, new(rows, new RestorePlan(), []), DateTimeOffset.UnixEpoch);
         world.Commit(new StoreTransaction().Create(rows[0]).Create(rows[1]));
         Assert.Null(RestoreCommands.DueFor(world.View, rows[0]));
 
@@ -30,17 +30,17 @@ public sealed class RestoreStepTests
     [Theory]
     [InlineData("mariadb", "-- Dump completed")]
     [InlineData("command", "")]
-    public async Task Preset_WarnsOfPasswords_AndChecksTheDumpAtItsDownload(string mode, string closingLine)
+    public async Task Preset_WarnsOfItsNewConfiguration_AndChecksTheDumpAtItsDownload(string mode, string closingLine)
     {
         var world = new ClaimWorld();
         await world.DeployAsync(BoundProject.Spec("db", "data", mode));
         var row = RestoreRows.Of(world.View, BackupUnits.Of(world.View)[^1], "a", new RandomIdSource(new Random(2)));
-        var plan = new RestorePlan();
 
-        RestoreRows.SetSnapshot(world.View, row, new BackupSnapshot { Mode = BackupMode.Command }, plan);
+        RestoreRows.SetSnapshot(world.View, row, new BackupSnapshot { Mode = BackupMode.Command });
+        var plan = RestoreGroups.Of(world.View, new([row], new RestorePlan(), []), world.Now);
 
         Assert.Equal(closingLine, RestoreCommands.DueFor(world.View, row)!.Backup.ClosingLine);
-        Assert.Matches(closingLine.Length > 0 ? "passwords of its backup" : "^$", string.Concat(plan.Warnings));
+        Assert.Equal(closingLine.Length > 0, plan.Warnings.Any(each => each.Kind == RestoreWarningKind.DumpLoad));
     }
 
     [Theory]
@@ -56,9 +56,10 @@ public sealed class RestoreStepTests
         await world.SetNodeAsync("a", NodeStatus.Types.State.Down);
         var request = new StartRestoreRequest { LostNodeId = "a", NodeId = "b", SeparatesProjects = true };
         var parts = new ProjectRestores(world.View, request, new RandomIdSource(new Random(2))).Split();
-        var row = Assert.Single(parts[0].FindRows([], parts));
-        RestoreRows.SetSnapshot(world.View, row, new BackupSnapshot { Mode = BackupMode.Command }, parts[0].Plan);
-        RestoreRows.Group(world.View, [row], parts[0].Plan, world.Now);
+        var restore = parts[0].Prepare([]);
+        var row = Assert.Single(restore.Rows);
+        RestoreRows.SetSnapshot(world.View, row, new BackupSnapshot { Mode = BackupMode.Command });
+        RestoreGroups.Of(world.View, restore, world.Now);
         world.Commit(new StoreTransaction().Create(row));
 
         while (NextWrite(world, world.View.Find<VolumeRestore>(row.Id)!, failing) is { } write)
@@ -87,9 +88,10 @@ public sealed class RestoreStepTests
 
         var parts = new ProjectRestores(world.View, request, new RandomIdSource(new Random(2))).Split();
 
-        var volumes = parts[0].FindRows([], parts).Select(row => row.Volume);
+        var restore = parts[0].Prepare([]);
+        var volumes = restore.Rows.Select(row => row.Volume);
         Assert.Equal(["/shop/nginx.conf", "/shop/pgdata"], volumes.Order(StringComparer.Ordinal));
-        Assert.DoesNotContain(parts[0].Plan.Warnings, warning => warning.Contains("has no backup"));
+        Assert.DoesNotContain(restore.Warnings, warning => warning.Text.Contains("has no backup"));
     }
 
     [Theory]
@@ -122,7 +124,7 @@ public sealed class RestoreStepTests
         await world.SetNodeAsync("a", NodeStatus.Types.State.Down);
         var request = new StartRestoreRequest { LostNodeId = "a" };
         var parts = new ProjectRestores(world.View, request, new RandomIdSource(new Random(2))).Split();
-        var row = Assert.Single(parts[0].FindRows([], parts));
+        var row = Assert.Single(parts[0].Prepare([]).Rows);
         var earlier = new VolumeRestore(row) { Id = "earlier", Stage = VolumeRestore.Types.Stage.Done };
         earlier.Snapshot = new BackupSnapshot { Id = "0123abcd" };
         earlier.Progress.RestoredTime = new() { Seconds = 100 };
@@ -150,7 +152,7 @@ public sealed class RestoreStepTests
         var bind = new BindSource { IsReadOnly = true };
         var planned = new VolumeRestore { Id = "r", Volume = "/srv/conf", Bind = bind, TargetNodeId = task.NodeId };
         var row = RestoreRows.Prepare(world.View, planned, "operation", [task.ServiceId]);
-        RestoreRows.Group(world.View, [row], new RestorePlan(), DateTimeOffset.UnixEpoch);
+        RestoreGroups.Of(world.View, new([row], new RestorePlan(), []), DateTimeOffset.UnixEpoch);
         world.Commit(new StoreTransaction().Create(RestoreCommands.Answered(row, new() { Content = content })));
 
         while (RestoreSteps.Next(world.View, row, TimeSpan.Zero, DateTimeOffset.MaxValue.AddYears(-1)) is { } write)

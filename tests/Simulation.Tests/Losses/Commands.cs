@@ -82,13 +82,13 @@ internal sealed class Commands(Project project)
             FromNodeId = words.Value("--from"),
             Force = words.Has("--force"),
         };
-        return Shop.BeginVolumeAsync(request);
+        return Shop.OrderAsync(request);
     }
 
     private Task<List<VolumeRestore>> UndoAsync(Words words)
     {
         var request = new NamedRestoreRequest { Name = words.Name, Only = { words.Values("--only") } };
-        return Shop.BeginUndoAsync(request);
+        return Shop.OrderAsync(request);
     }
 
     private async Task<List<VolumeRestore>> ChooseCopyAsync(Words words)

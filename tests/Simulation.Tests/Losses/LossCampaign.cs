@@ -172,7 +172,7 @@ internal sealed class LossCampaign(Project project, int seed)
         Database.HasClients = false;
         var oracle = new LossOracle(project);
         var request = new UpgradeDatabaseRequest { ServiceId = server.Id, Image = UpgradeFaults.NewImage };
-        var rows = await project.Shop.Get<UpgradeWrites>().BeginAsync(request, default);
+        var rows = await project.Shop.OrderAsync(request);
         Assert.Equal("", (await project.Shop.EndOfAsync(rows[0]))[0].Error);
         oracle.Check("", [], limit: null);
         Remember(oracle);

@@ -244,7 +244,7 @@ public sealed class RestorePlanTests
         var line = $"backup restore shop --before {project.Database.Now.AddSeconds(-5):O} --only db";
         var old = Server().Spec.Clone();
         var request = new UpgradeDatabaseRequest { ServiceId = Server().Id, Image = UpgradeFaults.NewImage };
-        await project.Shop.EndOfAsync((await project.Shop.Get<UpgradeWrites>().BeginAsync(request, default))[0]);
+        await project.Shop.EndOfAsync((await project.Shop.OrderAsync(request))[0]);
         await project.Database.UntilStreamingAsync();
         Assert.Contains("swarmctl service stop db", await RefusalOfAsync(project.Commands.PlanAsync(line)));
         await project.Database.Operator.StopAsync();
@@ -268,7 +268,7 @@ public sealed class RestorePlanTests
         var line = $"backup restore shop --before {project.Database.Now.AddSeconds(-5):O}";
         var old = Server().Spec.Clone();
         var request = new UpgradeDatabaseRequest { ServiceId = Server().Id, Image = UpgradeFaults.NewImage };
-        await project.Shop.EndOfAsync((await project.Shop.Get<UpgradeWrites>().BeginAsync(request, default))[0]);
+        await project.Shop.EndOfAsync((await project.Shop.OrderAsync(request))[0]);
         await project.Database.Operator.StopAsync();
         await project.Commands.RunAsync(line);
         await project.DeployAsync(old);

@@ -12,11 +12,11 @@ internal static class PlanRecords
     private static readonly string? Root = Environment.GetEnvironmentVariable("RESTORE_PLANS");
     private static readonly Lock Gate = new();
 
-    public static async Task<List<VolumeRestore>> RecordAsync(Task<List<VolumeRestore>> planning)
+    public static async Task<List<VolumeRestore>> RecordAsync(Task<VolumeRestoreList> planning)
     {
         try
         {
-            var rows = await planning;
+            var rows = (await planning).Volumes.ToList();
             Write(rows.SelectMany(LinesOf));
             return rows;
         }

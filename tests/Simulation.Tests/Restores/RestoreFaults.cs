@@ -77,7 +77,7 @@ internal sealed class RestoreFaults(int seed, InjectedBug bug = InjectedBug.None
             await _shop.ReturnAsync("w01");
         }
 
-        var undo = await _shop.BeginUndoAsync(new() { Name = Shop.Name });
+        var undo = await _shop.OrderAsync(new NamedRestoreRequest { Name = Shop.Name });
         if (!await DisturbAsync(
             undo, _step is Step.Loading or Step.Reverting ? Step.Installing : _step, Backup, Former))
         {

@@ -5,7 +5,6 @@ using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Services;
 using SwarmOrleans.Control.Stacks;
-using SwarmOrleans.Silo.OffsiteBackups;
 using SwarmOrleans.Store;
 using SwarmOrleans.Tests.Simulation.Checkers;
 using SwarmOrleans.Tests.Simulation.Guarding;
@@ -143,35 +142,22 @@ internal sealed class Shop(SimWorld world)
         () => View.LocalVolumes.ActiveOperations.Count == 0
             && View.All<BackupRecord>().All(r => r is { IsRequested: false, IsRunning: false, Error.Length: 0 }));
 
-    public Task<List<VolumeRestore>> BeginAsync(StartRestoreRequest? request = null)
-    {
-        request ??= new StartRestoreRequest { Project = Name, Force = true };
-        return PlanRecords.RecordAsync(RequestAsync());
+    public Task<List<VolumeRestore>> BeginAsync(StartRestoreRequest? request = null) =>
+        OrderAsync(request ?? new StartRestoreRequest { Project = Name, Force = true });
 
-        async Task<List<VolumeRestore>> RequestAsync() =>
-            [.. (await Get<RestorePlanner>().StartAsync(request, default)).Volumes];
-    }
-
-    public Task<List<VolumeRestore>> BeginVolumeAsync(RestoreFromBackupRequest request)
-    {
-        return PlanRecords.RecordAsync(RequestAsync());
-
-        async Task<List<VolumeRestore>> RequestAsync() => [await Get<RestorePlanner>().StartAsync(request, default)];
-    }
-
-    public Task<List<VolumeRestore>> BeginUndoAsync(NamedRestoreRequest undo) =>
-        PlanRecords.RecordAsync(Get<RestoreWrites>().UndoAsync(undo, default));
+    public Task<List<VolumeRestore>> OrderAsync(RestoreOrder order) =>
+        PlanRecords.RecordAsync(Get<RestorePlanner>().StartAsync(order, default));
 
     public async Task<List<VolumeRestore>> RestoreAsync(StartRestoreRequest? request = null) =>
         await SucceedAsync((await BeginAsync(request))[0]);
 
     public async Task<List<VolumeRestore>> RestoreAsync(RestoreFromBackupRequest request) =>
-        await SucceedAsync((await BeginVolumeAsync(request))[0]);
+        await SucceedAsync((await OrderAsync(request))[0]);
 
     public async Task<List<VolumeRestore>> UndoAsync(string name = Name, bool allowsPartial = false)
     {
         var request = new NamedRestoreRequest { Name = name, AllowsPartial = allowsPartial };
-        return await SucceedAsync((await BeginUndoAsync(request))[0]);
+        return await SucceedAsync((await OrderAsync(request))[0]);
     }
 
     public async Task<List<VolumeRestore>> EndOfAsync(VolumeRestore row)

@@ -89,7 +89,7 @@ internal sealed class UpgradeFaults(int seed)
         _shop.EditDatabase += spec => spec.Annotations.Labels["swarmorleans.leave-data"] = "db";
         await DeployRefusedAsync();
 
-        var undo = await _shop.BeginUndoAsync(new() { Name = Shop.Name });
+        var undo = await _shop.OrderAsync(new NamedRestoreRequest { Name = Shop.Name });
         Assert.Contains(undo[0].Plan.Warnings, text => text.Contains("loses all", StringComparison.Ordinal));
         if (!await DisturbAsync(undo, _step == Step.Reverting ? Step.Installing : _step))
         {
@@ -102,7 +102,7 @@ internal sealed class UpgradeFaults(int seed)
     }
 
     private Task<List<VolumeRestore>> BeginAsync() =>
-        _shop.Get<UpgradeWrites>().BeginAsync(new UpgradeDatabaseRequest { ServiceId = Database.Id }, default);
+        _shop.OrderAsync(new UpgradeDatabaseRequest { ServiceId = Database.Id });
 
     private async Task DeployRefusedAsync()
     {

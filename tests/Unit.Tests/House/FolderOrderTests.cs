@@ -58,7 +58,7 @@ public sealed class FolderOrderTests
     [InlineData("Core/Control", "Volumes", "Backups", "using Later = SwarmOrleans.Control.Backups;")]
     [InlineData("Core/Control", "Volumes", "Backups", "using static SwarmOrleans.Control.Backups.BackupUnits;")]
     [InlineData("Core/Control", "Volumes", "Backups", "const string Word = Backups.SnapshotChoice.Latest;")]
-    [InlineData("Core/Control/Backups", "Planning", "Restores", "RestoreRows.Group(view, rows, plan, now);")]
+    [InlineData("Core/Control/Backups", "Sources", "Restores", "RestoreGroups.Of(view, restore, now);")]
     [InlineData("Core/Orchestration", "Slots", "Releases", "Orchestration.Releases.ReleasePeers.Of(work);")]
     [InlineData("Agent", "TaskLogs", "Tasks", "global::SwarmOrleans.Agent.Tasks.Worker worker;")]
     [InlineData("Cli", "Commands/Exec", "Commands/Stacks", "new Stacks.ComposeRun(globals, project);")]

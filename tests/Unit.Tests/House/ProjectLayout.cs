@@ -52,8 +52,8 @@ internal sealed record ProjectLayout(string Root, string[] Order)
     public static readonly ProjectLayout Backups = new(
         "Core/Control/Backups",
         [
-            "Coverage", "Records", "Dumps", "Continuous", "Runs", "Planning", "Restores", "DatabaseUpgrades",
-            "Recovering", "Reports",
+            "Coverage", "Records", "Dumps", "Continuous", "Runs", "Sources", "Restores", "DatabaseUpgrades",
+            "Planning", "Recovering", "Reports",
         ])
     {
         IsFeature = true,

@@ -72,7 +72,7 @@ internal sealed class UpgradePlans(StoreView view, UpgradeDatabaseRequest reques
     }
 
     /// <summary>One row for each volume with files of the server. The first has the data directory.</summary>
-    public List<VolumeRestore> RowsOf(ServerFacts facts, IIdSource ids, DateTimeOffset now)
+    public PreparedRestore Prepare(ServerFacts facts, IIdSource ids, DateTimeOffset now)
     {
         var task = FindServer();
         var wanted = FindWanted();
@@ -102,14 +102,14 @@ internal sealed class UpgradePlans(StoreView view, UpgradeDatabaseRequest reques
         }
 
         var plan = new RestorePlan { Upgrade = upgrade };
-        RestoreRows.Group(view, rows, plan, now);
+        rows[0].Plan = plan;
         var migrations = RestoreScope.Of(view, rows, now).Where(entry => entry is { IsMigration: true, IsHeld: true });
         if (migrations.FirstOrDefault(m => view.Tasks.OfService(m.Id).Any(t => t.IsServing())) is { } running)
         {
             throw Refusal($"migration {running.Name} is running; wait for its end");
         }
 
-        return rows;
+        return new PreparedRestore(rows, plan, []);
     }
 
     private Mount HolderOf(SwarmTask task, string path)

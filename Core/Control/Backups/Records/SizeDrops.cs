@@ -53,24 +53,6 @@ public static class SizeDrops
         });
     }
 
-    /// <summary>Names the larger backup that is kept, for each volume that is to get its last, shrunk one.</summary>
-    internal static IEnumerable<string> WarningsOf(StoreView view, List<VolumeRestore> rows)
-    {
-        foreach (var record in view.All<BackupRecord>())
-        {
-            if (record.LastGood is not { Drop.Before: { } before, Snapshot: { } last })
-            {
-                continue;
-            }
-
-            if (rows.Find(row => row.Snapshot?.Id == last.Id && !row.IsReadOnly()) is { } restored)
-            {
-                yield return $"backup {BackupNames.ShortId(last)} of {restored.Title()} has less than half the size "
-                    + $"of an earlier one; to restore that one, choose the backup {BackupNames.ShortId(before)}";
-            }
-        }
-    }
-
     // A stopped database has backups of its files between its dumps.
     private static IEnumerable<SizeDrop> DropsOf(IEnumerable<BackupSnapshot> snapshots)
     {

@@ -64,23 +64,21 @@ internal sealed class LostNodeRemedy
 
     private Remedy? Plan()
     {
-        var whole = new ProjectRestores(_view, _request, RestoreRemedies.NewIds());
-        List<ProjectRestores> parts;
+        List<RestorePart> parts;
         try
         {
-            parts = whole.Split();
+            parts = new ProjectRestores(_view, _request, RestoreRemedies.NewIds()).Split();
         }
         catch (UseCaseException)
         {
             return null;
         }
 
-        _effects.AddRange(whole.Plan.Warnings);
         foreach (var part in parts)
         {
             try
             {
-                Plan(part, part.FindRows([.. _rows], parts));
+                Plan(part.Prepare([.. _rows]));
             }
             catch (UseCaseException e)
             {
@@ -91,8 +89,9 @@ internal sealed class LostNodeRemedy
         return Describe();
     }
 
-    private void Plan(ProjectRestores part, List<VolumeRestore> rows)
+    private void Plan(PreparedRestore part)
     {
+        var rows = part.Rows;
         var all = rows.FindAll(row => row.Progress.Source == Source.Snapshot)
             .ConvertAll(row => StoredCatalogs.Of(_view, row));
         var plan = SourcePlans.Of(_view, all, RestoreWish.Of(WithLastGoodOnes(all), DateTimeOffset.UnixEpoch));
@@ -100,12 +99,10 @@ internal sealed class LostNodeRemedy
         var released = lacking.FindAll(row => row.ChangesNode() && !row.IsReadOnly());
         rows.RemoveAll(lacking.Contains);
         plan = plan with { Sources = [.. plan.Sources.Where(source => source.Snapshot is not null)] };
-        RestoreRows.SetSources(_view, plan, part.Plan);
+        part = part.With(RestoreRows.SetSources(_view, plan));
         _hasNewer |= plan.Sources.Any(source => source.Newer is not null);
-        if (released.Count == 0 && rows.Count > 0)
-        {
-            RestoreRemedies.Complete(_view, rows, part.Plan);
-        }
+        var isComplete = released.Count == 0 && rows.Count > 0;
+        var warnings = isComplete ? RestoreRemedies.Complete(_view, part).Warnings : part.Warnings;
 
         // The target may have a common run that the store does not know, and the command would take that.
         var chosen = rows.Where(row => row.Snapshot is { Replay: null } && !row.IsReadOnly()).ToList();
@@ -125,7 +122,7 @@ internal sealed class LostNodeRemedy
 
         _rows.AddRange(rows);
         _released.AddRange(released.Select(row => row.Volume));
-        _effects.AddRange(part.Plan.Warnings);
+        _effects.AddRange(warnings.Select(warning => warning.Text).Except(_effects).ToList());
     }
 
     // The command does not choose between a doubtful backup and a good one, so the remedy names the good one.

@@ -26,8 +26,8 @@ internal static class RestoreRemedies
         var remedy = Remedy.Run(purpose, command);
         try
         {
-            var rows = RestoreUndos.Of(view, request, NewIds(), DateTimeOffset.UnixEpoch);
-            return remedy.Noting($"it swaps back {PlacesOf(rows)}").Noting(rows[0].Plan.Warnings);
+            var undo = RestoreGroups.Of(view, RestoreUndos.Of(view, request, NewIds()), DateTimeOffset.UnixEpoch);
+            return remedy.Noting($"it swaps back {PlacesOf(undo.Rows)}").Noting(undo.Rows[0].Plan.Warnings);
         }
         catch (UseCaseException)
         {
@@ -61,9 +61,10 @@ internal static class RestoreRemedies
 
     /// <summary>The rest of the plan for rows that have their snapshots, as far as it needs no node.</summary>
     /// <exception cref="UseCaseException">The restore would be refused.</exception>
-    public static void Complete(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
+    public static PlannedRestore Complete(StoreView view, PreparedRestore restore)
     {
-        var dumps = new DumpRestores(view, rows, plan, new RandomIdSource(new Random(1)));
+        var rows = restore.Rows;
+        var dumps = new DumpRestores(view, rows, new RandomIdSource(new Random(1)));
         foreach (var row in rows.FindAll(row => row.Progress.LoadsDump))
         {
             dumps.AddLayouts(row, []);
@@ -74,7 +75,7 @@ internal static class RestoreRemedies
             dumps.CompanionsOf(row);
         }
 
-        RestoreRows.Group(view, rows, plan, DateTimeOffset.UnixEpoch);
+        return RestoreGroups.Of(view, restore.With(dumps.Warnings), DateTimeOffset.UnixEpoch);
     }
 
     public static string PlacesOf(IEnumerable<VolumeRestore> rows) =>
@@ -84,15 +85,10 @@ internal static class RestoreRemedies
     {
         try
         {
-            var plan = new RestorePlan();
             var rows = planned.ToList();
-            foreach (var row in rows)
-            {
-                RestoreRows.SetSnapshot(view, row, row.Snapshot, plan);
-            }
-
-            Complete(view, rows, plan);
-            return [.. plan.Warnings];
+            var warnings = rows.SelectMany(row => RestoreRows.SetSnapshot(view, row, row.Snapshot)).ToList();
+            var restore = Complete(view, new PreparedRestore(rows, new RestorePlan(), warnings));
+            return [.. restore.Warnings.Select(warning => warning.Text)];
         }
         catch (UseCaseException e)
         {

@@ -2,6 +2,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Store;
+using static SwarmOrleans.Control.Backups.RestoreWarningKind;
 using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
 
 namespace SwarmOrleans.Control.Backups;
@@ -12,10 +13,14 @@ namespace SwarmOrleans.Control.Backups;
 /// </summary>
 /// <param name="view">The cluster state.</param>
 /// <param name="rows">The prepared rows of a restore, which get those of the server's other volumes.</param>
-/// <param name="plan">Gets the warnings.</param>
 /// <param name="ids">For new rows.</param>
-public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, RestorePlan plan, IIdSource ids)
+public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, IIdSource ids)
 {
+    private readonly List<RestoreWarning> _warnings = [];
+
+    /// <summary>Those of the layouts and companions so far.</summary>
+    public IReadOnlyList<RestoreWarning> Warnings => _warnings;
+
     /// <summary>The refusal of a dump that its image cannot load.</summary>
     public static UseCaseException Refusal(VolumeRestore row, string cause) => UseCaseException.Precondition(
         $"backup {BackupNames.ShortId(row.Snapshot)} of {row.Title()} cannot be loaded: {cause}; nothing has been "
@@ -80,9 +85,10 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
     {
         var contents = row.Snapshot.Contents;
         var version = contents.ServerVersion.Length > 0 ? $" of version {contents.ServerVersion}" : "";
-        plan.Warnings.Add(
+        _warnings.Add(new(
+            OtherVersion,
             $"backup {BackupNames.ShortId(row.Snapshot)} of {row.Title()} has the files of the server{version}, "
-            + "because the dumps of that time did not load");
+            + "because the dumps of that time did not load"));
         var server = VolumeRestores.LoaderOf(view, row) ?? row.ClaimsIn(view).FirstOrDefault();
         var others = server is null ? [] : SecondVolume.AllOf(view, server, contents);
         return [.. others.Select(other => RowOf(row, other)).OfType<VolumeRestore>().Distinct()];
@@ -102,7 +108,7 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
         }
 
         companion.Progress.Source = Source.Snapshot;
-        RestoreRows.SetSnapshot(view, companion, snapshot, plan);
+        _warnings.AddRange(RestoreRows.SetSnapshot(view, companion, snapshot));
     }
 
     private BackupRecord? RecordOf(VolumeRestore row) => BindUnits.OwnersOf(row)
@@ -122,13 +128,16 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
         var omitted = (row.Snapshot.Contents?.Omitted ?? []).Union(record?.LastGood?.Snapshot.Contents?.Omitted ?? []);
         if (omitted.Any())
         {
-            plan.Warnings.Add(
-                $"{backup} lacks {string.Join(", ", omitted)} in the data directory, which is set aside as a whole");
+            _warnings.Add(new(
+                IncompleteBackup,
+                $"{backup} lacks {string.Join(", ", omitted)} in the data directory, which is set aside as a whole"));
         }
 
         if (row.Snapshot.Contents is { Rounded: { Count: > 0 } tables })
         {
-            plan.Warnings.Add($"{backup} has only six digits of the FLOAT values in {string.Join(", ", tables)}");
+            _warnings.Add(new(
+                IncompleteBackup,
+                $"{backup} has only six digits of the FLOAT values in {string.Join(", ", tables)}"));
         }
 
         if (row.Snapshot.Contents is null || row.Snapshot is { IsDamaged: true, Contents.FilesBytes: > 0 })
@@ -136,12 +145,14 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
             var fate = row.ChangesNode()
                 ? $"any other files stay on {row.Progress.SourceNodeName}"
                 : "other files stay in place only beside a data directory of PostgreSQL, MySQL, MariaDB or MongoDB";
-            plan.Warnings.Add($"{backup} has only a dump; {fate}");
+            _warnings.Add(new(IncompleteBackup, $"{backup} has only a dump; {fate}"));
         }
 
         if (record is { LoadError.Length: > 0 })
         {
-            plan.Warnings.Add($"the last trial of a dump of {row.Title()} has failed: {record.LoadError}");
+            _warnings.Add(new(
+                UnsoundBackup,
+                $"the last trial of a dump of {row.Title()} has failed: {record.LoadError}"));
         }
     }
 
@@ -156,9 +167,10 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
 
         if (other is not { CanSwap: true, Unit: { } unit })
         {
-            plan.Warnings.Add(
+            _warnings.Add(new(
+                DumpLoad,
                 $"the server of {first.Title()} also has data in {other.Directory.Mount}, which cannot be set aside; "
-                + "the restore fails if its old files are still there");
+                + "the restore fails if its old files are still there"));
             return null;
         }
 
@@ -178,7 +190,9 @@ public sealed class DumpRestores(StoreView view, List<VolumeRestore> rows, Resto
         added.Progress.Source = Source.Remainder;
         added.Progress.RestoredTime = first.Snapshot.Time;
         rows.Add(added);
-        plan.Warnings.Add($"the server of {first.Title()} also has data in {unit.Title}, which is replaced too");
+        _warnings.Add(new(
+            WiderEffect,
+            $"the server of {first.Title()} also has data in {unit.Title}, which is replaced too"));
         return added;
     }
 }

@@ -26,26 +26,27 @@ internal static class ManualSteps
         }
     }
 
-    public static void Announce(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
+    public static IEnumerable<RestoreWarning> WarningsOf(StoreView view, List<VolumeRestore> rows)
     {
-        foreach (var service in ServicesOf(view, rows))
-        {
-            var name = service.Spec.Annotations.Name;
-            var step = Truncation.To(MaxLength, BackupLabels.ValueOf(service.Spec, Label).Trim());
-            var needs = IsUndo(rows) ? "may need" : "needs";
-            plan.Warnings.Add($"service {name} {needs} a manual step after the restore. Its label says: {step}");
-            if (!IsUndo(rows))
-            {
-                plan.NextSteps.Add($"The label of service {name} says: {step}");
-            }
-        }
+        var needs = IsUndo(rows) ? "may need" : "needs";
+        return ServicesOf(view, rows).Select(service => new RestoreWarning(
+            RestoreWarningKind.ManualStep,
+            $"service {service.Spec.Annotations.Name} {needs} a manual step after the restore. "
+            + $"Its label says: {StepOf(service)}"));
     }
+
+    public static IEnumerable<string> NextStepsOf(StoreView view, List<VolumeRestore> rows) => ServicesOf(view, rows)
+        .Where(_ => !IsUndo(rows))
+        .Select(service => $"The label of service {service.Spec.Annotations.Name} says: {StepOf(service)}");
 
     /// <summary>A service that will not become ready by itself; null for none.</summary>
     public static Service? AwaitedBy(RestoreDraft draft) =>
         draft.HasSucceeded && !IsUndo(draft.Rows) && !draft.Rows[0].IsRecovery
             ? ServicesOf(draft.View, draft.Rows).FirstOrDefault()
             : null;
+
+    private static string StepOf(Service service) =>
+        Truncation.To(MaxLength, BackupLabels.ValueOf(service.Spec, Label).Trim());
 
     private static bool IsForbidden(char letter) => char.IsControl(letter) && letter != '\n';
 

@@ -3,6 +3,7 @@ using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
+using static SwarmOrleans.Control.Backups.RestoreWarningKind;
 using AffectedService = SwarmOrleans.Contracts.RestorePlan.Types.AffectedService;
 
 namespace SwarmOrleans.Control.Backups;
@@ -29,16 +30,18 @@ internal static class NestedVolumeGuard
     }
 
     /// <summary>Refuses a backup that lacks a path which the restore replaces, and warns of any other gap.</summary>
-    public static void CheckBackups(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
+    public static List<RestoreWarning> CheckBackups(StoreView view, List<VolumeRestore> rows)
     {
+        var warnings = new List<RestoreWarning>();
         foreach (var row in rows.Where(row => row.Snapshot is not null && !row.IsReadOnly()))
         {
             // Version 0.3.0 did not record what a backup lacks.
             if (row.Snapshot is { SizeBytes: 0, NestedVolumes.Count: 0 })
             {
-                plan.Warnings.Add(
+                warnings.Add(new(
+                    IncompleteBackup,
                     $"backup {BackupNames.ShortId(row.Snapshot)} is empty, so {row.Title()} will have no data; "
-                    + "\"swarmctl backup ls\" shows the backups of other volumes, such as an image's own");
+                    + "\"swarmctl backup ls\" shows the backups of other volumes, such as an image's own"));
             }
 
             foreach (var (path, origin) in row.Snapshot.NestedVolumes)
@@ -57,10 +60,12 @@ internal static class NestedVolumeGuard
 
                 if (!rows.Exists(other => other.Progress.BackupOf == origin))
                 {
-                    plan.Warnings.Add($"{gap}; {remedy}");
+                    warnings.Add(new(IncompleteBackup, $"{gap}; {remedy}"));
                 }
             }
         }
+
+        return warnings;
     }
 
     // The mount that has the path now, with its source expanded; null if only a container has it.

@@ -4,6 +4,7 @@ using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
+using static SwarmOrleans.Control.Backups.RestoreWarningKind;
 using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
 
 namespace SwarmOrleans.Control.Backups;
@@ -12,29 +13,27 @@ namespace SwarmOrleans.Control.Backups;
 /// Finds the data of a project or a lost node, and the nodes to restore it on. Refusals are
 /// <see cref="UseCaseException"/>s. Pure.
 /// </summary>
-public sealed class ProjectRestores(StoreView view, StartRestoreRequest request, IIdSource ids)
+internal sealed class ProjectRestores(StoreView view, StartRestoreRequest request, IIdSource ids)
 {
     private const int MaxCandidates = 20;
 
     private readonly List<VolumeRestore> _rows = [];
+    private readonly List<RestoreWarning> _warnings = [];
+    private readonly RestorePlan _plan = new() { IsProject = true, DiscardsFormer = request.DiscardsFormer };
     private List<BackupUnit> _units = [];
     private IReadOnlyList<VolumeRestore> _earlier = [];
 
-    /// <summary>Has the pins and the warnings once the rows have been found.</summary>
-    public RestorePlan Plan { get; } = new() { IsProject = true, DiscardsFormer = request.DiscardsFormer };
-
-    /// <summary>What it restores, for messages.</summary>
-    public string Title => _units.SelectMany(ProjectsOf).Distinct().ToList() is { Count: > 0 } projects
+    private string Title => _units.SelectMany(ProjectsOf).Distinct().ToList() is { Count: > 0 } projects
         ? $"project {string.Join(", ", projects)}"
         : _units[0].Title;
 
     private IEnumerable<VolumeRestore> AllRows => _earlier.Concat(_rows);
 
     /// <summary>
-    /// The parts that succeed or fail by themselves (BAK-34). Projects that share data are one part. This plan gets
-    /// the warnings of what is left out.
+    /// The parts that succeed or fail by themselves (BAK-34). Projects that share data are one part. The first part that
+    /// is accepted has the warnings of what is left out.
     /// </summary>
-    public List<ProjectRestores> Split()
+    public List<RestorePart> Split()
     {
         RequireValid();
         var units = BackupUnits.Of(view).FindAll(unit => unit.IsVolume && IsWanted(unit));
@@ -44,14 +43,15 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
         {
             var startsEmpty = hasBackups && IsLost(unit) && unit.Gap == BackupGap.OptedOut;
             var result = startsEmpty ? "starts empty" : "is not restored";
-            Plan.Warnings.Add($"{unit.Title} {result}: {unit.Exclusion}");
+            _warnings.Add(new(NotRestored, $"{unit.Title} {result}: {unit.Exclusion}"));
         }
 
         foreach (var unit in units.Where(unit => unit is { IsPerNode: true, Gap: BackupGap.None } && IsLost(unit)))
         {
-            Plan.Warnings.Add(
+            _warnings.Add(new(
+                NotRestored,
                 $"{unit.Title} of {view.NodeName(unit.NodeId)} is not restored: a global service has its own on each "
-                + $"node; \"swarmctl backup ls {unit.Name}\" lists its backups");
+                + $"node; \"swarmctl backup ls {unit.Name}\" lists its backups"));
         }
 
         units.RemoveAll(unit => !IsRestorable(unit));
@@ -76,28 +76,15 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
         }
 
         // The first takes along the services without data, and a dump is the likeliest to fail.
-        return [.. parts.OrderBy(part => part._units.Exists(unit => unit.Mode == BackupMode.Command))];
-    }
+        var ordered = parts.OrderBy(part => part._units.Exists(unit => unit.Mode == BackupMode.Command));
+        return [.. ordered.Select(part => new RestorePart(part.Title, earlier => Prepare(part, earlier)))];
 
-    /// <summary>The prepared rows of a part, without snapshots.</summary>
-    /// <param name="earlier">The rows of the parts that have been accepted.</param>
-    /// <param name="parts">All parts.</param>
-    public List<VolumeRestore> FindRows(IReadOnlyList<VolumeRestore> earlier, IReadOnlyList<ProjectRestores> parts)
-    {
-        _earlier = earlier;
-        foreach (var unit in _units.Where(unit => !IsLost(unit)))
+        PreparedRestore Prepare(ProjectRestores part, IReadOnlyList<VolumeRestore> earlier)
         {
-            _rows.Add(RestoreRows.Of(view, unit, unit.NodeId, ids));
+            part.FindRows(earlier, parts);
+            var leftOut = earlier.Count == 0 ? _warnings : [];
+            return new PreparedRestore(part._rows, part._plan, [.. leftOut, .. part._warnings]);
         }
-
-        var lost = _units.FindAll(IsLost);
-        while (lost.Count > 0)
-        {
-            Place(TakeGroup(lost, staysOnNode: true));
-        }
-
-        MoveOtherPins([.. parts.SelectMany(part => part._units).SelectMany(ProjectsOf)]);
-        return _rows;
     }
 
     /// <summary>The nodes that have the data that a request is about.</summary>
@@ -134,6 +121,23 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
         }
 
         return group;
+    }
+
+    private void FindRows(IReadOnlyList<VolumeRestore> earlier, IReadOnlyList<ProjectRestores> parts)
+    {
+        _earlier = earlier;
+        foreach (var unit in _units.Where(unit => !IsLost(unit)))
+        {
+            _rows.Add(RestoreRows.Of(view, unit, unit.NodeId, ids));
+        }
+
+        var lost = _units.FindAll(IsLost);
+        while (lost.Count > 0)
+        {
+            Place(TakeGroup(lost, staysOnNode: true));
+        }
+
+        MoveOtherPins([.. parts.SelectMany(part => part._units).SelectMany(ProjectsOf)]);
     }
 
     // All services of a project follow its lost data to another node, where their read-only files must be too.
@@ -174,7 +178,7 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
             ? $"node {view.NodeName(request.LostNodeId)}"
             : $"project {request.Project}";
         return UseCaseException.Precondition(
-            string.Join("; ", Plan.Warnings.Prepend($"{subject} has no data that is backed up")));
+            string.Join("; ", [$"{subject} has no data that is backed up", .. _warnings]));
     }
 
     private bool IsLost(BackupUnit unit) => unit.NodeId.Length > 0 && TaskFacts.IsDown(view.Find<Node>(unit.NodeId));
@@ -203,11 +207,13 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
         var isBorrowed = owner != request.Project && !unit.Claims.Any(WritesOwn);
         if (isBorrowed)
         {
-            Plan.Warnings.Add($"{unit.Title} is not restored: it belongs to a service outside the project");
+            _warnings.Add(
+                new(NotRestored, $"{unit.Title} is not restored: it belongs to a service outside the project"));
         }
         else if (unit.Services.FirstOrDefault(s => ProblemObjects.StackOf(s) != request.Project) is { } other)
         {
-            Plan.Warnings.Add($"{unit.Title} is also used by {other.Spec.Annotations.Name}, outside the project");
+            _warnings.Add(
+                new(WiderEffect, $"{unit.Title} is also used by {other.Spec.Annotations.Name}, outside the project"));
         }
 
         return !isBorrowed;
@@ -256,15 +262,15 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
         foreach (var service in services.OrderBy(service => service.Spec.Annotations.Name, StringComparer.Ordinal))
         {
             var pins = RestorePins.Of(view, service, lostId, target)
-                .Where(pin => !Plan.Pins.Any(other => other.ServiceId == pin.ServiceId && other.Former == pin.Former));
+                .Where(pin => !_plan.Pins.Any(other => other.ServiceId == pin.ServiceId && other.Former == pin.Former));
             foreach (var pin in pins.ToList())
             {
                 RequireFiles(service, lostId);
                 WarnOfOtherFiles(service, target);
-                Plan.Pins.Add(pin);
+                _plan.Pins.Add(pin);
                 if (pin.Former != ProjectPins.ConstraintOf(ProjectPins.RecordOf(view, service).NodeId ?? ""))
                 {
-                    Plan.NextSteps.Add(
+                    _plan.NextSteps.Add(
                         $"The constraint {pin.Former} of {service.Spec.Annotations.Name} is now {pin.Next}. "
                         + "Change your Compose file too.");
                 }
@@ -280,8 +286,10 @@ public sealed class ProjectRestores(StoreView view, StartRestoreRequest request,
             .Select(mount => LocalMounts.Normalize(mount.Source));
         foreach (var path in paths.Where(path => !_rows.Exists(row => MountFacts.IsWithin(path, row.Volume))))
         {
-            Plan.Warnings.Add(
-                $"{service.Spec.Annotations.Name} binds {path}, which has no backup; put it on {target.DisplayName()}");
+            _warnings.Add(new(
+                NotRestored,
+                $"{service.Spec.Annotations.Name} binds {path}, which has no backup; "
+                + $"put it on {target.DisplayName()}"));
         }
     }
 

@@ -1,12 +1,10 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
-using SwarmOrleans.Control.Releases;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Orchestration.Placing;
 using SwarmOrleans.Store;
-using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
 using Stage = SwarmOrleans.Contracts.VolumeRestore.Types.Stage;
 
 namespace SwarmOrleans.Control.Backups;
@@ -71,6 +69,10 @@ public static class RestoreRows
         return Prepare(view, row, ids.NewId(), unit.Services.Select(service => service.Id));
     }
 
+    /// <summary>The row for a volume that a user has named, from the operation that would replace it.</summary>
+    public static VolumeRestore Of(StoreView view, VolumeOperation operation, IIdSource ids) =>
+        Prepare(view, VolumeRestores.For(view, operation, ids.NewId()), ids.NewId(), operation.ServiceIds);
+
     /// <summary>The row for a bind mount that a user has named.</summary>
     public static VolumeRestore OfBind(StoreView view, RestoreFromBackupRequest request, IIdSource ids)
     {
@@ -108,53 +110,64 @@ public static class RestoreRows
     }
 
     /// <summary>Gives prepared rows their planned sources. A row that has none keeps its content.</summary>
-    public static void SetSources(StoreView view, SourcePlan sources, RestorePlan plan)
+    /// <returns>The warnings of the choice, and of the chosen backups.</returns>
+    public static List<RestoreWarning> SetSources(StoreView view, SourcePlan sources)
     {
         sources.RequireAccepted();
-        plan.Warnings.AddRange(sources.Warnings);
+        var warnings = sources.Warnings.ToList();
         foreach (var source in sources.Sources.Where(source => source.Snapshot is not null))
         {
             var progress = source.Row.Progress;
             progress.Loss = source.HasLoss ? source.Loss : "";
             progress.BackupOf = source.BackupOf;
             progress.NewestTime = source.Newer?.Time;
-            SetSnapshot(view, source.Row, source.Snapshot!, plan);
+            warnings.AddRange(SetSnapshot(view, source.Row, source.Snapshot!));
         }
+
+        return warnings;
     }
 
-    /// <summary>Gives a prepared row its snapshot.</summary>
-    internal static void SetSnapshot(StoreView view, VolumeRestore row, BackupSnapshot snapshot, RestorePlan plan)
+    /// <summary>Gives a prepared row its snapshot, and returns the warnings of versions and replays.</summary>
+    internal static List<RestoreWarning> SetSnapshot(StoreView view, VolumeRestore row, BackupSnapshot snapshot)
     {
         row.Snapshot = snapshot;
         row.Progress.RestoredTime = snapshot.Time;
-        var isOfFiles = snapshot.Mode != BackupMode.Command || row.IsReadOnly();
-        if (isOfFiles)
+        var warnings = new List<RestoreWarning>();
+        if (row.GetsDump())
         {
-            // Its refusal comes first, since it knows the mount that the earlier version needs.
-            VersionChanges.RequireReadable(view, row, plan);
+            SetLoader(view, row);
+            return warnings;
+        }
+
+        // Its refusal comes first, since it knows the mount that the earlier version needs.
+        if (VersionChanges.RequireReadable(view, row) is { } change)
+        {
+            warnings.Add(change);
         }
 
         if (snapshot.Replay is not null)
         {
-            ReplayRules.Check(view, row, plan);
+            warnings.AddRange(ReplayChecks.Of(view, row));
             VersionChanges.NoteReplay(view, row);
         }
 
-        if (isOfFiles)
-        {
-            if (!row.IsRecovery && row.ClaimsIn(view).Any(claim => VolumeKinds.HasAccounts(view, claim)))
-            {
-                WarnOfPasswords(row, plan);
-            }
+        return warnings;
+    }
 
-            return;
-        }
+    /// <summary>Whether its snapshot is a command's output.</summary>
+    internal static bool GetsDump(this VolumeRestore row) =>
+        row.Snapshot?.Mode == BackupMode.Command && !row.IsReadOnly();
 
+    /// <summary>Whether it is a bind mount with the directory of its project, and so with its Compose file.</summary>
+    internal static bool HasProjectDirectory(StoreView view, VolumeRestore row) => row.Bind is { IsBoundHere: true }
+        && RestoreFacts.UsersOf(view, row)
+            .Any(user => ProjectPins.DirectoryOf(view, user) is { } path && MountFacts.IsWithin(path, row.Volume));
+
+    // A volume that no service uses gets another's dump as a file.
+    private static void SetLoader(StoreView view, VolumeRestore row)
+    {
         if (row.Progress.BackupOf != row.Volume && row.Progress.UserIds.Count == 0)
         {
-            plan.Warnings.Add(
-                $"the backup is a command's output, so {row.Title()} gets the file {BackupNames.DumpFile}; "
-                + "to load it instead, deploy the database first");
             return;
         }
 
@@ -165,146 +178,5 @@ public static class RestoreRows
             throw UseCaseException.Precondition(
                 $"service {idle.Spec.Annotations.Name} has no replica to load the dump of {row.Title()}; scale it up");
         }
-
-        if (DumpLoaders.PresetOf(view, row) is not null && !row.IsRecovery)
-        {
-            WarnOfPasswords(row, plan);
-            plan.Warnings.Add(
-                $"the database in {row.Title()} gets the configuration of a new server, and resumes no replication; "
-                + "repeat any change that was made in its data directory, or stored there by an SQL statement");
-            if (DumpLoaders.LoaderOf(view, row)?.Endpoint?.Ports.Count > 0)
-            {
-                plan.Warnings.Add(
-                    $"the database in {row.Title()} has a published port, and its administrators can write during "
-                    + "the load; stop such clients outside the swarm");
-            }
-        }
     }
-
-    /// <summary>Makes prepared rows one restore, and adds to the plan what the user should know first.</summary>
-    public static void Group(StoreView view, List<VolumeRestore> rows, RestorePlan plan, DateTimeOffset now)
-    {
-        rows[0].Plan = plan;
-        foreach (var row in rows)
-        {
-            row.Progress.GroupId = rows[0].Id;
-            row.Progress.IsStepDone = row.Progress.Source == Source.None;
-        }
-
-        var services = RestoreScope.Of(view, rows, now);
-        if (!rows[0].IsRecovery)
-        {
-            AddLeftBehind(view, rows, plan);
-            RequireStoppable(view, rows);
-            AddUnused(view, rows[0], plan);
-            ManualSteps.Announce(view, rows, plan);
-            AddUnmounted(view, rows, plan);
-            NestedVolumeGuard.RequireKept(view, rows, services);
-            foreach (var row in rows.Where(row => row.Swaps() && HasProjectDirectory(view, row)))
-            {
-                plan.Warnings.Add($"{row.Volume} includes the project's own files, which are replaced too");
-                plan.NextSteps.Add($"A shell in {row.Volume} is now in the former content: run \"cd $PWD\" there.");
-            }
-        }
-
-        plan.Warnings.AddRange(SizeDrops.WarningsOf(view, rows));
-        NestedVolumeGuard.CheckBackups(view, rows, plan);
-        foreach (var migration in services.Where(entry => entry.IsMigration))
-        {
-            if (migration.IsUndone && rows[0].Progress.Source != Source.Archive)
-            {
-                plan.Warnings.Add($"the data is older than the last run of migration {migration.Name}");
-            }
-
-            if (migration.IsHeld && UndoneMigrations.IsUnfinished(view, view.Find<Service>(migration.Id)!))
-            {
-                plan.Warnings.Add(
-                    $"migration {migration.Name} has not finished; it is stopped until the next deployment");
-            }
-        }
-
-        var stopped = services.FindAll(entry => entry is { StaysStopped: true, WasRunning: true });
-        if (stopped.Count > 0)
-        {
-            plan.Warnings.Add($"these services will stay stopped: {string.Join(", ", stopped.Select(s => s.Name))}");
-        }
-    }
-
-    // Found later, either would keep the services down for minutes.
-    private static void RequireStoppable(StoreView view, List<VolumeRestore> rows)
-    {
-        foreach (var row in rows.Where(row => !row.IsReadOnly()))
-        {
-            var node = view.Find<Node>(row.TargetNodeId);
-            var users = view.Tasks.OfNode(row.TargetNodeId)
-                .Where(task => task.IsOnNode() && LocalMounts.SourcesOf(task, node).Contains(row.Volume))
-                .ToList();
-            if (users.Exists(task => task.Spec.OneOff is not null))
-            {
-                throw UseCaseException.Precondition($"a one-off task is using {row.Title()}; end it first");
-            }
-
-            var mustStart = users.Count > 0 || row.Progress.LoadsDump || row.ChangesNode();
-            if (mustStart && row.Progress.UserIds.Count > 0 && !TaskFacts.IsOpen(node))
-            {
-                throw UseCaseException.Precondition(
-                    $"node {row.TargetNodeName} takes no new tasks, so those of {row.Title()} could not start there; "
-                    + "activate it first");
-            }
-        }
-    }
-
-    private static void AddUnmounted(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
-    {
-        var copies = rows.Select(row => view.LocalVolumes.Copy(row.TargetNodeId, row.Volume)).OfType<VolumeCopy>();
-        var faults = copies.Where(copy => copy.IsUnmounted()).Select(copy => CopySources.FaultOf(view, copy));
-        foreach (var fault in faults.OfType<CopyFault>())
-        {
-            plan.Warnings.Add($"{fault.Problem}; if you mount it after the restore, it hides the restored data");
-        }
-    }
-
-    private static bool HasProjectDirectory(StoreView view, VolumeRestore row) => row.Bind is { IsBoundHere: true }
-        && RestoreFacts.UsersOf(view, row)
-            .Any(user => ProjectPins.DirectoryOf(view, user) is { } path && MountFacts.IsWithin(path, row.Volume));
-
-    // A Compose file calls a volume "data" that is "shop_data" here, and the restore creates whatever it is given.
-    private static void AddUnused(StoreView view, VolumeRestore row, RestorePlan plan)
-    {
-        if (row.Progress.UserIds.Count > 0 || row.Progress.BackupOf != row.Volume || row.Progress.UndoesId.Length > 0)
-        {
-            return;
-        }
-
-        var meant = view.All<VolumeClaim>()
-            .Select(claim => claim.Volume)
-            .Where(name => name.EndsWith($"_{row.Volume}", StringComparison.Ordinal))
-            .Min(StringComparer.Ordinal);
-        var hint = meant is null ? "" : $" Did you mean {meant}?";
-        plan.NextSteps.Add($"No service uses {row.Title()} on {row.TargetNodeName}.{hint}");
-    }
-
-    private static void AddLeftBehind(StoreView view, List<VolumeRestore> rows, RestorePlan plan)
-    {
-        var moving = rows.SelectMany(row => row.ClaimIds).ToHashSet();
-        foreach (var row in rows)
-        {
-            foreach (var claim in RestoreClaims.LeftBehindBy(view, row).Where(claim => moving.Add(claim.Id)))
-            {
-                var need = $"{BackupUnits.OwnerOf(claim)} also needs {VolumeNames.TitleOf(claim.Volume)}, "
-                    + $"which is on {view.NodeName(claim.NodeId)}";
-                if (DumpLoaders.LoaderOf(view, row) is { RecoveryHold.Length: 0 })
-                {
-                    throw UseCaseException.Precondition(
-                        $"the dump cannot be loaded: {need}; restore that first, or use \"swarmctl backup restore\"");
-                }
-
-                plan.NextSteps.Add($"{need}. It starts once that is on {row.TargetNodeName} too.");
-            }
-        }
-    }
-
-    private static void WarnOfPasswords(VolumeRestore row, RestorePlan plan) => plan.Warnings.Add(
-        $"the database in {row.Title()} gets the users and passwords of its backup; "
-        + "set again any password that has changed since, or clients and backups cannot log in");
 }

@@ -3,6 +3,7 @@ using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
+using static SwarmOrleans.Control.Backups.RestoreWarningKind;
 using MovedPin = SwarmOrleans.Contracts.RestorePlan.Types.MovedPin;
 using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
 
@@ -21,7 +22,7 @@ internal static class RestoreUndos
             || (name.Length >= MinIdLength && progress.GroupId.StartsWith(name, StringComparison.Ordinal)));
 
     /// <summary>A restore that undoes the last one with that name: all of it by ID, else one project's part.</summary>
-    public static List<VolumeRestore> Of(StoreView view, NamedRestoreRequest request, IIdSource ids, DateTimeOffset now)
+    public static PreparedRestore Of(StoreView view, NamedRestoreRequest request, IIdSource ids)
     {
         var name = request.Name;
         var named = view.All<VolumeRestore>().Where(row => IsNamed(row, name) && !row.IsRecovery).ToList();
@@ -45,6 +46,7 @@ internal static class RestoreUndos
         group = part;
         var rows = new List<VolumeRestore>();
         var gone = new List<string>();
+        var warnings = new List<RestoreWarning>();
         foreach (var row in group.Where(HasChanged))
         {
             if (row.ChangesNode() ? !IsUndone(view, row) : RestoreFacts.HasSetAside(view, row))
@@ -53,12 +55,13 @@ internal static class RestoreUndos
             }
             else if (IsUndone(view, row))
             {
-                plan.Warnings.Add($"{row.Title()} stays as it is: it has been swapped back already");
+                warnings.Add(new(NotRestored, $"{row.Title()} stays as it is: it has been swapped back already"));
             }
             else
             {
                 gone.Add(row.Title());
-                plan.Warnings.Add($"{row.Title()} stays as it is: it was empty, or its former content is gone");
+                warnings.Add(
+                    new(NotRestored, $"{row.Title()} stays as it is: it was empty, or its former content is gone"));
             }
         }
 
@@ -76,9 +79,12 @@ internal static class RestoreUndos
         }
 
         RequireEligible(view, rows, plan);
-        UpgradeUndos.Complete(view, group, rows, plan);
-        RestoreRows.Group(view, rows, plan, now);
-        return rows;
+        if (UpgradeUndos.Complete(view, group, rows, plan) is { } change)
+        {
+            warnings.Add(change);
+        }
+
+        return new PreparedRestore(rows, plan, warnings);
 
         bool IsConcerned(string serviceId) =>
             users.Contains(serviceId) || projects.Contains(ProblemObjects.StackOf(view.Find<Service>(serviceId)));

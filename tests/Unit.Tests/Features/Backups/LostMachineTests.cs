@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
 using SwarmOrleans.Contracts;
-using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Silo.OffsiteBackups;
 using SwarmOrleans.Silo.Streams;
 
@@ -11,27 +10,17 @@ namespace SwarmOrleans.Tests.Unit.Remedies;
 public sealed class LostMachineTests : MonitoredTest
 {
     [Theory]
-    [InlineData(true, "", true)]
-    [InlineData(true, "no answer", false)]
-    [InlineData(false, "", false)]
-    public async Task RestoreOfALostNode_IsRefused_WhileItsMachineAnswers(bool isLost, string problem, bool isRefused)
+    [InlineData("", "a")]
+    [InlineData("no answer", "")]
+    public async Task Probe_NamesTheNodesThatTheMachineAnswers(string problem, string witnesses)
     {
         AddNode("b");
         SetState("b", NodeStatus.Types.State.Down);
         var probes = new MachineProbes(new Prober(new Way { Problem = problem }), Swarm.Time);
-        var row = new VolumeRestore { SourceNodeId = "b", Progress = new RestoreProgress { IsSourceLost = isLost } };
 
-        var error = await Record.ExceptionAsync(() => probes.RequireSilentAsync(View, [row], Stop));
+        var probe = await probes.ProbeAsync(View, "b", Stop);
 
-        if (isRefused)
-        {
-            var refusal = Assert.IsType<UseCaseException>(error);
-            Assert.Matches("^b is DOWN, but its machine still answers a.*power it off$", refusal.Message);
-        }
-        else
-        {
-            Assert.Null(error);
-        }
+        Assert.Equal((1u, witnesses), (probe.Probes, string.Concat(probe.ReachedBy)));
     }
 
     private sealed class Prober(Way way)

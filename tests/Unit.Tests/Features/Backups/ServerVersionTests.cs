@@ -40,11 +40,10 @@ public sealed class ServerVersionTests
             Plan = new RestorePlan { Upgrade = new() { Former = new() { Major = 15 }, Next = new() { Major = 18 } } },
             Progress = new RestoreProgress { HasSwitched = true, EndedAt = new Timestamp { Seconds = 100 } },
         }));
-        var plan = new RestorePlan();
         var snapshot = new BackupSnapshot { Id = "0123456789", Time = new Timestamp { Seconds = time } };
 
-        RestoreRows.SetSnapshot(_world.View, new VolumeRestore { Volume = "db", Progress = new() }, snapshot, plan);
+        var warnings = RestoreRows.SetSnapshot(_world.View, new() { Volume = "db", Progress = new() }, snapshot);
 
-        Assert.Matches(warning, string.Concat(plan.Warnings));
+        Assert.Matches(warning, string.Concat(warnings));
     }
 }

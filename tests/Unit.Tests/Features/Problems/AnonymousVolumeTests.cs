@@ -9,7 +9,7 @@ namespace SwarmOrleans.Tests.Unit.Remedies;
 /// <summary>The backups of a slot's earlier volumes (BAK-80).</summary>
 public sealed class AnonymousVolumeTests : MonitoredTest
 {
-    private readonly List<string> _warnings = [];
+    private readonly List<RestoreWarning> _warnings = [];
 
     [Fact]
     public async Task EarlierVolumes_AreThoseOfTheSameServiceSlotAndPath()

@@ -256,8 +256,11 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
             Stage = Stage.Done,
             Progress = progress,
         });
-        var writes = new RestoreWrites(Store, WithVolumes, this, new RandomIdSource(new Random(3)), Swarm.Time);
-        MoreServices.Add(new RestoreService(Store, null!, writes, upgrades: null!, machines: null!));
+        var writes = new RestoreWrites(Store, this, Swarm.Time);
+        var silent = new SilentNodes(Store, WithVolumes, Swarm.Time);
+        var inquiry = new RestoreInquiry(catalogs: null!, WithVolumes, backups: null!, this, machines: null!, silent);
+        var planner = new RestorePlanner(Store, inquiry, writes, new RandomIdSource(new Random(3)), Swarm.Time);
+        MoreServices.Add(new RestoreService(Store, planner, writes, machines: null!));
         Probed = () => RestoreProblems.Of(View, Now);
         EachSecond = StepAsync;
     }

@@ -12,7 +12,8 @@ internal static class UpgradeUndos
     /// <param name="undone">The rows to undo.</param>
     /// <param name="rows">The rows of the undo. That of a server whose version changes becomes the first.</param>
     /// <param name="plan">That of the undo, which is completed.</param>
-    public static void Complete(
+    /// <returns>What the change of version means; null if there is none.</returns>
+    public static RestoreWarning? Complete(
         StoreView view, List<VolumeRestore> undone, List<VolumeRestore> rows, RestorePlan plan)
     {
         var changed = undone.Find(row => VersionChanges.Of(row) is not null);
@@ -23,7 +24,7 @@ internal static class UpgradeUndos
                 RequireSameVersion(view, row);
             }
 
-            return;
+            return null;
         }
 
         var change = VersionChanges.Of(changed)!;
@@ -41,7 +42,7 @@ internal static class UpgradeUndos
 
         if (rows.Find(row => row.Progress.UndoesId == changed.Id) is not { } undo)
         {
-            return;
+            return null;
         }
 
         var present = VersionChanges.Of(Since(view, changed)[^1])!.Next;
@@ -50,14 +51,13 @@ internal static class UpgradeUndos
         if (needed.MountTarget.Length == 0)
         {
             var gap = $"the former content of {changed.Title()} is for PostgreSQL {needed.Major}";
-            VersionChanges.RequireStopped(service, gap, "undo", needed, plan);
-            return;
+            return VersionChanges.RequireStopped(service, gap, "undo", needed);
         }
 
         // The service has that version already, so only the data is left to swap.
         if (service.Spec.Task.Container.Image == needed.Image && mount.Target == needed.MountTarget)
         {
-            return;
+            return null;
         }
 
         rows.Remove(undo);
@@ -65,7 +65,8 @@ internal static class UpgradeUndos
         plan.Upgrade = VersionChanges.Between(change, ServerVersions.Of(service.Spec, mount, present.Major), needed);
         plan.Upgrade.ServiceId = service.Id;
         var time = (changed.Progress.FormerTime ?? changed.Progress.EndedAt).ToDateTimeOffset();
-        plan.Warnings.Add(
+        return new(
+            RestoreWarningKind.OtherVersion,
             $"{change.ServiceName} returns to PostgreSQL {needed.Major} and to its data of {time:u}; it loses "
             + $"all that was written since, which is set aside with the data of version {present.Major}");
     }

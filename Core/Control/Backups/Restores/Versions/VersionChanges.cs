@@ -21,7 +21,7 @@ internal static class VersionChanges
         .OrderBy(row => row.Progress.Sequence);
 
     /// <summary>Refuses files on which the present version would fail or start empty, and notes their own.</summary>
-    public static void RequireReadable(StoreView view, VolumeRestore row, RestorePlan plan)
+    public static RestoreWarning? RequireReadable(StoreView view, VolumeRestore row)
     {
         var later = RowsOf(view, row.Volume)
             .Where(other => ContentHistory.SwapOf(other).Seconds > row.Snapshot.Time?.Seconds)
@@ -29,19 +29,19 @@ internal static class VersionChanges
             .ToList();
         if (later is not [var first, ..] || first.Former.Major == later[^1].Next.Major)
         {
-            return;
+            return null;
         }
 
         row.Progress.VersionChange = Between(first, later[^1].Next, first.Former);
         var service = view.FindByName<Service>(first.ServiceName);
         if (service?.Spec.Task.Container?.Image == first.Former.Image)
         {
-            return;
+            return null;
         }
 
         var gap = $"backup {BackupNames.ShortId(row.Snapshot)} has the files of PostgreSQL {first.Former.Major}, "
             + $"and {first.ServiceName} has since changed to version {later[^1].Next.Major}";
-        RequireStopped(service, gap, "restore", first.Former, plan);
+        return RequireStopped(service, gap, "restore", first.Former);
     }
 
     /// <summary>Notes a replay of another version than the server has last run, as after an upgrade by hand.</summary>
@@ -82,7 +82,7 @@ internal static class VersionChanges
     };
 
     /// <summary>Refuses files of another version unless their service is stopped, and says what they need.</summary>
-    public static void RequireStopped(Service? service, string gap, string verb, ServerVersion needed, RestorePlan plan)
+    public static RestoreWarning RequireStopped(Service? service, string gap, string verb, ServerVersion needed)
     {
         var mount = needed.MountTarget.Length > 0 ? $"at {needed.MountTarget}" : "of that time";
         var step = $"deploy version {needed.Major} with the mount {mount}";
@@ -92,6 +92,6 @@ internal static class VersionChanges
                 $"{gap}; run \"swarmctl service stop {service.Spec.Annotations.Name}\", {verb} again, and then {step}");
         }
 
-        plan.Warnings.Add($"{gap}; before you start it, {step}");
+        return new(RestoreWarningKind.OtherVersion, $"{gap}; before you start it, {step}");
     }
 }

@@ -3,6 +3,7 @@ using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Problems;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
+using static SwarmOrleans.Control.Backups.RestoreWarningKind;
 
 namespace SwarmOrleans.Control.Backups;
 
@@ -42,7 +43,7 @@ public static class MovedDirectories
         RestoreCandidates own,
         List<RestoreCandidates> former,
         StartRestoreRequest wanted,
-        List<string> warnings)
+        List<RestoreWarning> warnings)
     {
         var row = own.Row;
         var related = former.FindAll(other => IsSameDirectory(view, own, other));
@@ -56,16 +57,17 @@ public static class MovedDirectories
 
         if (chosen is not null)
         {
-            warnings.Add($"{row.Title()} gets a backup of its earlier path, {chosen.Choice.Volume}");
+            warnings.Add(new(OtherCopy, $"{row.Title()} gets a backup of its earlier path, {chosen.Choice.Volume}"));
             return chosen;
         }
 
         foreach (var path in former.Where(other => lacksBackup && HasEligible(other)).Select(c => c.Choice.Volume))
         {
-            warnings.Add(
+            warnings.Add(new(
+                OtherCopy,
                 $"if {row.Volume} was moved from {path}, run "
                 + $"\"swarmctl volume restore {CommandWords.Quote(row.Volume)} "
-                + $"--backup-of {CommandWords.Quote(path)} --from-backup latest --force\"");
+                + $"--backup-of {CommandWords.Quote(path)} --from-backup latest --force\""));
         }
 
         return own;

@@ -4,6 +4,7 @@ using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
+using static SwarmOrleans.Control.Backups.RestoreWarningKind;
 
 namespace SwarmOrleans.Control.Backups;
 
@@ -61,7 +62,7 @@ public static partial class EarlierVolumes
         RestoreCandidates own,
         List<RestoreCandidates> earlier,
         StartRestoreRequest wanted,
-        List<string> warnings)
+        List<RestoreWarning> warnings)
     {
         var row = own.Row;
         if (earlier.Count == 0 || own.HasNamed(wanted))
@@ -98,8 +99,9 @@ public static partial class EarlierVolumes
         var wasRestored = lineage.Length > 0 && usable.Exists(other => LatestOf(other)!.Lineage == lineage);
         if (!wasRestored)
         {
-            warnings.Add(
-                $"{row.Title()} gets its own backup; for the data of an earlier anonymous volume, {choices}");
+            warnings.Add(new(
+                OtherCopy,
+                $"{row.Title()} gets its own backup; for the data of an earlier anonymous volume, {choices}"));
         }
 
         return own;
@@ -109,10 +111,11 @@ public static partial class EarlierVolumes
             .LastOrDefault(snapshot => snapshot.Time.Seconds <= (wanted.Before?.Seconds ?? long.MaxValue));
     }
 
-    private static RestoreCandidates Take(RestoreCandidates earlier, List<string> warnings)
+    private static RestoreCandidates Take(RestoreCandidates earlier, List<RestoreWarning> warnings)
     {
         var name = earlier.Choice.Volume;
-        warnings.Add($"{earlier.Row.Title()} gets a backup of the earlier anonymous volume at its path, {name}");
+        warnings.Add(
+            new(OtherCopy, $"{earlier.Row.Title()} gets a backup of the earlier anonymous volume at its path, {name}"));
         return earlier;
     }
 

@@ -2,6 +2,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Store;
+using static SwarmOrleans.Control.Backups.RestoreWarningKind;
 
 namespace SwarmOrleans.Control.Backups;
 
@@ -25,7 +26,7 @@ internal sealed record SourceOptions(RestoreCandidates Candidates, List<BackupSn
         List<RestoreCandidates> neighbours,
         RestoreWish wish,
         bool isFromStore,
-        List<string> warnings)
+        List<RestoreWarning> warnings)
     {
         var candidates = names[0];
         try
@@ -48,7 +49,7 @@ internal sealed record SourceOptions(RestoreCandidates Candidates, List<BackupSn
     }
 
     private static BackupSnapshot OfVolume(
-        RestoreCandidates candidates, RestoreFromBackupRequest request, List<string> warnings)
+        RestoreCandidates candidates, RestoreFromBackupRequest request, List<RestoreWarning> warnings)
     {
         var (_, choice, snapshots) = candidates;
         var isLatest = SnapshotChoice.IsLatest(request.Snapshot);
@@ -63,7 +64,10 @@ internal sealed record SourceOptions(RestoreCandidates Candidates, List<BackupSn
     }
 
     private static List<BackupSnapshot> OfProject(
-        RestoreCandidates candidates, List<RestoreCandidates> neighbours, RestoreWish wish, List<string> warnings)
+        RestoreCandidates candidates,
+        List<RestoreCandidates> neighbours,
+        RestoreWish wish,
+        List<RestoreWarning> warnings)
     {
         var (row, choice, snapshots) = candidates;
         var named = wish.Ids.Select(id => candidates.Named(id, neighbours))
@@ -109,7 +113,7 @@ internal sealed record SourceOptions(RestoreCandidates Candidates, List<BackupSn
             && choice.MayBeLatest(snapshot);
     }
 
-    private static void ReportLack(VolumeRestore row, RestoreWish wish, List<string> warnings)
+    private static void ReportLack(VolumeRestore row, RestoreWish wish, List<RestoreWarning> warnings)
     {
         if (row.IsRecovery)
         {
@@ -124,6 +128,6 @@ internal sealed record SourceOptions(RestoreCandidates Candidates, List<BackupSn
                 + $"\"swarmctl volume release {row.Volume} --node {row.Progress.SourceNodeName}\"");
         }
 
-        warnings.Add($"{lack}, and is not restored");
+        warnings.Add(new(NotRestored, $"{lack}, and is not restored"));
     }
 }

@@ -2,13 +2,14 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Volumes;
 using SwarmOrleans.Store;
+using static SwarmOrleans.Control.Backups.RestoreWarningKind;
 
 namespace SwarmOrleans.Control.Backups;
 
 /// <summary>Says how to spare the intact volumes that a project's restore would take back. Pure.</summary>
 internal static class IntactVolumes
 {
-    public static IEnumerable<string> WarningsOf(StoreView view, List<VolumeSource> sources, RestoreWish wish)
+    public static IEnumerable<RestoreWarning> WarningsOf(StoreView view, List<VolumeSource> sources, RestoreWish wish)
     {
         var isWholeProject = wish.Request is { Project.Length: > 0, LostNodeId: "", Only.Count: 0 };
         var restored = sources.FindAll(source => source is { Snapshot: not null, HasLoss: true });
@@ -33,13 +34,16 @@ internal static class IntactVolumes
         var intact = restored.FindAll(source => !names.Contains(source.Row.Volume));
         if (names.Count == 0 || intact.Count == 0)
         {
-            yield return "all volumes of the project go back; --only SERVICE|VOLUME restores a part of them";
+            yield return new(
+                WiderEffect, "all volumes of the project go back; --only SERVICE|VOLUME restores a part of them");
             yield break;
         }
 
         var titles = string.Join(", ", intact.Select(source => source.Row.Volume).Distinct());
-        yield return $"this also takes back {titles}, which may be intact; "
-            + $"to leave that as it is, add {RestoreWish.Flags("--only", names)}";
+        yield return new(
+            WiderEffect,
+            $"this also takes back {titles}, which may be intact; "
+            + $"to leave that as it is, add {RestoreWish.Flags("--only", names)}");
     }
 
     // As after "down --volumes", which leaves no record of the former copy.

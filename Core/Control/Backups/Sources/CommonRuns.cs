@@ -1,6 +1,7 @@
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Store;
+using static SwarmOrleans.Control.Backups.RestoreWarningKind;
 
 namespace SwarmOrleans.Control.Backups;
 
@@ -18,7 +19,8 @@ internal static class CommonRuns
     /// <param name="project">Empty for volumes that are in none.</param>
     /// <param name="volumes">Those of the restore that are in the project.</param>
     /// <param name="warnings">Gets the warnings.</param>
-    public static BackupSnapshot? Of(StoreView view, string project, List<SourceOptions> volumes, List<string> warnings)
+    public static BackupSnapshot? Of(
+        StoreView view, string project, List<SourceOptions> volumes, List<RestoreWarning> warnings)
     {
         var written = volumes.FindAll(volume => volume.Snapshots.Count > 0 && !volume.Candidates.Row.IsReadOnly());
         var scheduled = written.FindAll(volume => volume.Snapshots[^1].Replay is null);
@@ -30,9 +32,7 @@ internal static class CommonRuns
         // No run fits a database that is replayed, so an older one would only lose more.
         if (scheduled.Count < written.Count)
         {
-            warnings.Add(
-                $"the database of project {project} is newer than its other volumes, "
-                + "so its rows may name files that are missing");
+            warnings.AddRange(WarningsOfReplay(project, written));
             return null;
         }
 
@@ -49,7 +49,7 @@ internal static class CommonRuns
         var run = LatestOf(scheduled.ConvertAll(volume => wasRestored ? volume.Snapshots[^1..] : volume.Snapshots));
         if (run is null && scheduled.Count > 1)
         {
-            warnings.Add($"the backups of project {project} are from different runs");
+            warnings.Add(new(DifferentTimes, $"the backups of project {project} are from different runs"));
         }
 
         return run;
@@ -62,6 +62,18 @@ internal static class CommonRuns
             .Where(snapshot => run.Run.Length == 0 || snapshot.Run.Length == 0)
             .Where(snapshot => Math.Abs(snapshot.Time.Seconds - run.Time.Seconds) <= MaxSecondsOfUnnamedRun)
             .MinBy(snapshot => Math.Abs(snapshot.Time.Seconds - run.Time.Seconds));
+
+    private static IEnumerable<RestoreWarning> WarningsOfReplay(string project, List<SourceOptions> volumes)
+    {
+        var newest = volumes.Select(volume => volume.Snapshots[^1]).ToLookup(source => source.Replay is not null);
+        if (newest[true].Max(point => point.Time) > newest[false].Min(snapshot => snapshot.Time))
+        {
+            yield return new(
+                DifferentTimes,
+                $"the database of project {project} is newer than its other volumes, "
+                + "so its rows may name files that are missing");
+        }
+    }
 
     private static List<WalStream> StreamsOf(StoreView view, string project) =>
     [

@@ -11,7 +11,7 @@ public sealed record VolumeCatalog(VolumeRestore Row, BackupCatalog Own)
     public IReadOnlyList<BackupCatalog> Earlier { get; init; } = [];
 
     /// <summary>For each earlier name whose backups cannot be read, a warning.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
+    public IReadOnlyList<RestoreWarning> Warnings { get; init; } = [];
 }
 
 /// <summary>The backups under one name.</summary>

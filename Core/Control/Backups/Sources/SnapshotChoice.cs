@@ -1,6 +1,7 @@
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Calls;
+using static SwarmOrleans.Control.Backups.RestoreWarningKind;
 
 namespace SwarmOrleans.Control.Backups;
 
@@ -119,29 +120,34 @@ public sealed record SnapshotChoice(string Volume, IReadOnlyList<string> Owners,
         && !NeedlessIds.Contains(snapshot.Id);
 
     /// <summary>Why what was taken for <see cref="Latest"/> may not be what the user expects.</summary>
-    public IEnumerable<string> DoubtsAbout(IReadOnlyList<BackupSnapshot> snapshots, BackupSnapshot latest)
+    public IEnumerable<RestoreWarning> DoubtsAbout(IReadOnlyList<BackupSnapshot> snapshots, BackupSnapshot latest)
     {
         var own = snapshots.Where(MayBeLatest).ToList();
         if (DamageAfter(own, latest) is { } damage)
         {
-            yield return $"{damage}; the latest intact one is {Describe(latest)}";
+            yield return new(UnsoundBackup, $"{damage}; the latest intact one is {Describe(latest)}");
         }
 
         if (latest.Doubt != BackupDoubt.None)
         {
-            yield return $"backup {BackupNames.ShortId(latest)} of volume {Volume} is doubtful, because "
-                + $"{BackupDoubts.Describe(latest.Doubt)}; there is no better one";
+            yield return new(
+                UnsoundBackup,
+                $"backup {BackupNames.ShortId(latest)} of volume {Volume} is doubtful, because "
+                + $"{BackupDoubts.Describe(latest.Doubt)}; there is no better one");
         }
 
         if (Replaced is not null)
         {
-            yield return $"the newer backup {Describe(Replaced)} of volume {Volume} is skipped, "
-                + "because a restore has replaced its content";
+            yield return new(
+                OtherTime,
+                $"the newer backup {Describe(Replaced)} of volume {Volume} is skipped, "
+                + "because a restore has replaced its content");
         }
 
         if (EarlierCopies(own, latest) is [var earlier, ..])
         {
-            yield return $"volume {Volume} had {FreshStart}; its last backup before that is {Describe(earlier)}";
+            yield return new(
+                OtherCopy, $"volume {Volume} had {FreshStart}; its last backup before that is {Describe(earlier)}");
         }
     }
 

@@ -27,7 +27,7 @@ public sealed class RestoreWish
             throw UseCaseException.Invalid($"{future}; check its time zone");
         }
 
-        Warning = $"{future}, so the newest data is restored";
+        Warning = new(RestoreWarningKind.OtherTime, $"{future}, so the newest data is restored");
     }
 
     /// <summary>For a single volume, it has only the time, the backup and the flags.</summary>
@@ -43,7 +43,7 @@ public sealed class RestoreWish
     public Timestamp? Before { get; }
 
     /// <summary>Null unless the time is in the future.</summary>
-    public string? Warning { get; }
+    public RestoreWarning? Warning { get; }
 
     /// <summary>Of a project or a lost node.</summary>
     /// <exception cref="UseCaseException">The time is in the future.</exception>

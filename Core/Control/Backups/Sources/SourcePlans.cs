@@ -3,6 +3,7 @@ using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Control.Problems;
 using SwarmOrleans.Store;
+using static SwarmOrleans.Control.Backups.RestoreWarningKind;
 
 namespace SwarmOrleans.Control.Backups;
 
@@ -15,7 +16,7 @@ public static class SourcePlans
     /// <summary>It changes no row, and returns refusals instead of throwing them.</summary>
     public static SourcePlan Of(StoreView view, IReadOnlyList<VolumeCatalog> volumes, RestoreWish wish)
     {
-        List<string> warnings = wish.Warning is null ? [] : [wish.Warning];
+        List<RestoreWarning> warnings = wish.Warning is null ? [] : [wish.Warning];
         var candidates = volumes.Select(volume => RestoreCandidates.AllOf(view, volume, wish)).ToList();
         var neighbours = candidates.ConvertAll(names => names[0]);
         var options = new List<SourceOptions>();
@@ -38,7 +39,7 @@ public static class SourcePlans
         options.Candidates.Row.Progress?.Projects.FirstOrDefault() ?? "";
 
     private static VolumeSource SourceOf(
-        StoreView view, SourceOptions options, BackupSnapshot? run, RestoreWish wish, List<string> warnings)
+        StoreView view, SourceOptions options, BackupSnapshot? run, RestoreWish wish, List<RestoreWarning> warnings)
     {
         var candidates = options.Candidates;
         var row = candidates.Row;
@@ -62,15 +63,16 @@ public static class SourcePlans
         if (chosen.Id != newest.Id)
         {
             source = source with { Newer = newest };
-            warnings.Add(
+            warnings.Add(new(
+                OtherTime,
                 $"{row.Title()} has a newer backup, of {newest.Time.ToDateTimeOffset():u}, from a run "
-                + $"that lacks other volumes; --backup {BackupNames.ShortId(newest)} takes it");
+                + $"that lacks other volumes; --backup {BackupNames.ShortId(newest)} takes it"));
         }
 
         var history = candidates.HistoryIn(view);
         if (history.DiscarderOf(chosen) is { } restore)
         {
-            warnings.Add(WarningOfReplaced(row, restore));
+            warnings.Add(new(OtherTime, WarningOfReplaced(row, restore)));
         }
 
         var unused = UnusedCommitsOf(view, candidates, chosen, history, wish, warnings);
@@ -139,7 +141,7 @@ public static class SourcePlans
         BackupSnapshot chosen,
         ContentHistory history,
         RestoreWish wish,
-        List<string> warnings)
+        List<RestoreWarning> warnings)
     {
         var isNamed = wish.Ids.Any(id => chosen.Id.StartsWith(id, StringComparison.OrdinalIgnoreCase));
         if (isNamed || chosen.Replay is { End: > 0 } || candidates.Row.IsRecovery)
@@ -157,17 +159,18 @@ public static class SourcePlans
         var result = $"{candidates.Row.Title()} gets its backup of {chosen.Time.ToDateTimeOffset():u}";
         if (wish.Before is not null)
         {
-            warnings.Add($"{result}, because its continuous backups do not include that time");
+            warnings.Add(new(OtherTime, $"{result}, because its continuous backups do not include that time"));
             return null;
         }
 
         if (newest.Lineage.Length > 0 && chosen.Lineage.Length > 0 && newest.Lineage != chosen.Lineage)
         {
-            warnings.Add($"{result}; its newest commits are of another copy, as after a start on an empty volume");
+            warnings.Add(new(
+                OtherCopy, $"{result}; its newest commits are of another copy, as after a start on an empty volume"));
             return null;
         }
 
-        warnings.Add($"{result}; its continuous backups have later commits, which --before TIME takes");
+        warnings.Add(new(OtherTime, $"{result}; its continuous backups have later commits, which --before TIME takes"));
         return newest;
     }
 }

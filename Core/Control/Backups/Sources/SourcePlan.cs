@@ -9,7 +9,7 @@ namespace SwarmOrleans.Control.Backups;
 /// <param name="Warnings">What the user should know first.</param>
 /// <param name="UnknownIds">The backups that the user has named, and that none of these volumes has.</param>
 public sealed record SourcePlan(
-    IReadOnlyList<VolumeSource> Sources, IReadOnlyList<string> Warnings, IReadOnlyList<string> UnknownIds)
+    IReadOnlyList<VolumeSource> Sources, IReadOnlyList<RestoreWarning> Warnings, IReadOnlyList<string> UnknownIds)
 {
     /// <exception cref="UseCaseException">The first refusal of a volume.</exception>
     public void RequireAccepted()
