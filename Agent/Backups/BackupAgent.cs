@@ -46,6 +46,7 @@ public sealed class BackupAgent : IAsyncDisposable
         {
             Loading = loading,
             Upgrades = new UpgradeAgent(volumes, containers, servers, _commands),
+            Accounts = new OwnAccounts(volumes, servers),
         };
         _scratch = new ScratchLoader(volumes, _downloader, scratch, _commands);
     }

@@ -156,7 +156,10 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
         var health = new HealthWait(inspect, time);
         var hasServer = await AwaitServerAsync(container, health, command, cancellationToken);
         var shell = await container.FindPipefailAsync(command, cancellationToken);
-        var process = await container.StartAsync(shell, command.Command, hasInput: true, cancellationToken);
+
+        // Every user of the host can read a command line, so the accounts precede the dump on the input.
+        var script = command.Accounts.Length > 0 ? $"IFS= read -r own_accounts\n{command.Command}" : command.Command;
+        var process = await container.StartAsync(shell, script, hasInput: true, cancellationToken);
         try
         {
             await PassAsync(process, command, readDump, cancellationToken);
@@ -260,6 +263,11 @@ internal sealed class TaskCommands(IBackupContainers containers, TimeProvider ti
 
         async Task FeedAsync(Stream dump, CancellationToken stop)
         {
+            if (command.Accounts.Length > 0)
+            {
+                await process.WriteAsync(Encoding.UTF8.GetBytes(command.Accounts), stop);
+            }
+
             var buffer = new byte[ExecSession.ChunkBytes];
             while (await dump.ReadAsync(buffer, stop) is var count and > 0)
             {

@@ -33,6 +33,11 @@ internal sealed class ManagerVersionCheck(CallInvoker manager) : Interceptor
         }
 
         var settings = SpecsIn(request).Select(spec => SpecLevels.SettingsAbove(earliest.Level(), spec));
+        if (request is StartRestoreRequest { BackupOf.Length: > 0 } && earliest.Level() == ProtocolLevels.Oldest)
+        {
+            settings = ["--backup-of"];
+        }
+
         return settings.FirstOrDefault(names => names.Length > 0) is { } unknown
             ? $"cannot use {unknown} while manager {earliest.Description.Hostname} runs the earlier version; "
                 + "finish the upgrade with swarmctl cluster upgrade"

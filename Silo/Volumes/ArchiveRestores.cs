@@ -14,7 +14,7 @@ internal sealed class ArchiveRestores(
         VolumeOperation approved, LocalVolumeRequest request, NodeStream client, CancellationToken cancellationToken)
     {
         var archive = new ArchiveImport(approved, request.DiscardsFormer);
-        var restore = (await planner.PlanAsync(archive, cancellationToken)).Single();
+        var restore = (await planner.PlanAsync(archive, cancellationToken)).OnlyRestore();
         var row = restore.Rows[0];
         var isStored = false;
         string? error = null;

@@ -51,6 +51,12 @@ backup_presets() {
     from_conda postgres-18 postgresql=18 &&
     end_to_end -showLiveOutput -class '*.DumpPresetTests'
 }
+staging_copies() {
+  once tests/unpack-mariadb.sh artifacts/mariadb &&
+    from_conda postgres-18 postgresql=18 &&
+    from_conda mysql mysql-server=8 mysql-client=8 &&
+    end_to_end -showLiveOutput -class '*.StagingCopyTests'
+}
 backup_table() {
   once tests/unpack-mariadb.sh artifacts/mariadb &&
     once tests/unpack-root.sh artifacts/roots/mariadb-11 trixie mariadb-server &&

@@ -68,6 +68,13 @@ internal sealed class DataConversion(
 
     private bool IsData(Mount? mount) => PlaceOf(mount) is not null;
 
+    private Task RunServerAsync(
+        ContainerSpec spec,
+        ServerVersion version,
+        Func<IsolatedContainer, Task> work,
+        CancellationToken cancellationToken) =>
+        servers.RunAsync(upgrade, spec, version.ImageId, $"PostgreSQL {version.Major}", work, cancellationToken);
+
     private async Task<Inspection> DumpAsync(Stream file, CancellationToken cancellationToken)
     {
         Inspection? inspection = null;
@@ -80,7 +87,7 @@ internal sealed class DataConversion(
         }
 
         UpgradeLayout.Isolate(spec, IsData, _plan.Facts.Outputs);
-        await servers.RunAsync(upgrade, spec, _plan.Former, WorkAsync, cancellationToken);
+        await RunServerAsync(spec, _plan.Former, WorkAsync, cancellationToken);
         return inspection!;
 
         async Task WorkAsync(IsolatedContainer container)
@@ -106,7 +113,7 @@ internal sealed class DataConversion(
         }
 
         var spec = await SpecOfNextAsync(old, cancellationToken);
-        await servers.RunAsync(upgrade, spec, _plan.Next, WorkAsync, cancellationToken);
+        await RunServerAsync(spec, _plan.Next, WorkAsync, cancellationToken);
 
         async Task WorkAsync(IsolatedContainer container)
         {

@@ -20,6 +20,9 @@ internal sealed partial class IsolatedContainer(DockerClient client, string id)
 
     public ContainerShell RootShell => ShellOf("0");
 
+    public ContainerShell ShellOf(string user) =>
+        new((spec, stop) => ExecProcess.StartAsync(client.Exec, id, new ExecSpec(spec) { User = user }, stop));
+
     public Task StartAsync() =>
         client.Containers.StartContainerAsync(id, new ContainerStartParameters(), CancellationToken.None);
 
@@ -71,7 +74,4 @@ internal sealed partial class IsolatedContainer(DockerClient client, string id)
 
     [GeneratedRegex("(FATAL:|PANIC:|[Ee]rror:|unrecognized|invalid|could not).*")]
     private static partial Regex Complaint();
-
-    private ContainerShell ShellOf(string user) =>
-        new((spec, stop) => ExecProcess.StartAsync(client.Exec, id, new ExecSpec(spec) { User = user }, stop));
 }

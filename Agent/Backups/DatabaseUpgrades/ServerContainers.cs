@@ -7,7 +7,7 @@ using HostConfig = Docker.DotNet.Models.HostConfig;
 
 namespace SwarmOrleans.Agent.Backups;
 
-/// <summary>Runs the servers of an upgrade with the settings, secrets and configs of their service.</summary>
+/// <summary>Runs database servers outside tasks, with the settings, secrets and configs of their service.</summary>
 internal sealed class ServerContainers(
     IEngine engine, ImagePull images, IsolatedContainers containers, string filesDirectory, TimeProvider time)
 {
@@ -46,6 +46,12 @@ internal sealed class ServerContainers(
             ?? throw new BackupException($"image {plan.Next.Image} has no program postgres, or does not set PGDATA");
     }
 
+    /// <summary>The ID of a spec's image, which is pulled if the engine lacks it.</summary>
+    public async Task<string> FindImageAsync(ContainerSpec spec, CancellationToken cancellationToken) =>
+        await IdOfAsync(spec.Image, cancellationToken)
+        ?? await IdOfAsync(await images.RunAsync(spec, taskId: "", cancellationToken), cancellationToken)
+        ?? throw new BackupException($"the engine lacks the image {spec.Image}");
+
     /// <summary>A copy of a spec without templates.</summary>
     public async Task<ContainerSpec> ExpandAsync(
         UpgradeCommand upgrade, ContainerSpec spec, CancellationToken cancellationToken) =>
@@ -54,7 +60,8 @@ internal sealed class ServerContainers(
     public async Task RunAsync(
         UpgradeCommand upgrade,
         ContainerSpec spec,
-        ServerVersion version,
+        string imageId,
+        string title,
         Func<IsolatedContainer, Task> work,
         CancellationToken cancellationToken)
     {
@@ -65,11 +72,11 @@ internal sealed class ServerContainers(
             var traits = await engine.TraitsAsync(cancellationToken);
             await files.WriteAsync(traits.Users, cancellationToken);
             var parameters = ContainerMapper.Map(task, files, traits);
-            parameters.Image = version.ImageId;
+            parameters.Image = imageId;
             parameters.Env = [.. await files.ReadVariablesAsync(cancellationToken), .. parameters.Env ?? []];
             parameters.Tty = false;
             Adapt(parameters.HostConfig!, spec);
-            await containers.RunAsync(task.Id, $"PostgreSQL {version.Major}", parameters, work, cancellationToken);
+            await containers.RunAsync(task.Id, title, parameters, work, cancellationToken);
         }
         finally
         {

@@ -12,6 +12,8 @@ internal sealed record Inspection(ServerFacts Facts, List<(string Name, string H
 /// <summary>Runs the actions of an upgrade's script in a container with the mounts of a spec.</summary>
 internal sealed class ServerScript(string script, ContainerSpec spec, ContainerShell shell)
 {
+    public static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
     public string CommandFor(string action)
     {
         var targets = spec.Mounts.Where(mount => mount.Source.Length > 0).Select(m => LocalMounts.Normalize(m.Target));
@@ -71,8 +73,6 @@ internal sealed class ServerScript(string script, ContainerSpec spec, ContainerS
         facts.Data = facts.Directories[0];
         return inspection;
     }
-
-    private static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     private string CommandOf(string[] arguments) => $"set -- {string.Join(' ', arguments.Select(Quote))}\n{script}";
 

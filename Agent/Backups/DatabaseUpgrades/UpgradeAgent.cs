@@ -70,7 +70,7 @@ internal sealed class UpgradeAgent(
             swap.Stage();
         }
 
-        if (command.Upgrade is not { } upgrade)
+        if (command.Upgrade is not { Plan: not null } upgrade)
         {
             return;
         }
@@ -84,11 +84,10 @@ internal sealed class UpgradeAgent(
 
     private async Task ConvertAsync(UpgradeCommand upgrade, bool isRehearsal, CancellationToken cancellationToken)
     {
-        var sites = new List<BindSite>();
         try
         {
-            var places = await OpenAsync(upgrade, sites, cancellationToken);
-            var conversion = new DataConversion(upgrade, places, servers, commands, volumes.Disks);
+            using var places = await StagedPlaces.OpenAsync(volumes, upgrade, cancellationToken);
+            var conversion = new DataConversion(upgrade, places.ByVolume, servers, commands, volumes.Disks);
             if (!isRehearsal)
             {
                 await conversion.ConvertAsync(cancellationToken);
@@ -103,35 +102,5 @@ internal sealed class UpgradeAgent(
             // Unlike those, an IOException may be of the disk.
             await Errors.TranslateAsync(() => Task.FromException(e));
         }
-        finally
-        {
-            sites.ForEach(site => site.Dispose());
-        }
-    }
-
-    private async Task<Dictionary<string, DiskPlace>> OpenAsync(
-        UpgradeCommand upgrade, List<BindSite> sites, CancellationToken cancellationToken)
-    {
-        var root = (await volumes.Engine.DescribeAsync(cancellationToken)).Root;
-        var places = new Dictionary<string, DiskPlace>();
-        foreach (var command in upgrade.Places)
-        {
-            DiskPlace place = new VolumePlace(volumes, root, command);
-            if (command.Bind is not null)
-            {
-                sites.Add(await volumes.Binds.OpenAsync(command.Volume, cancellationToken));
-                place = new BindPlace(volumes, sites[^1], command);
-            }
-
-            // What is beside the volume is about to be overwritten, so it must not be the old data.
-            if (new ContentSwap(place, command) is not { IsOutdated: false, Content: RestoreContent.Former })
-            {
-                throw new BackupException($"{place.Aside} is no longer staged for this upgrade");
-            }
-
-            places[command.Volume] = place;
-        }
-
-        return places;
     }
 }

@@ -38,12 +38,22 @@ internal sealed class ContainerShell(Func<ExecSpec, CancellationToken, Task<IExe
     }
 
     /// <summary>Runs a script that prints little.</summary>
+    public Task<(int Status, string Output, OutputTail Errors)> RunAsync(
+        string script, CancellationToken cancellationToken) => RunAsync(script, input: null, cancellationToken);
+
+    /// <summary>Runs a script that reads and prints little.</summary>
     public async Task<(int Status, string Output, OutputTail Errors)> RunAsync(
-        string script, CancellationToken cancellationToken)
+        string script, string? input, CancellationToken cancellationToken)
     {
         var output = new StringBuilder();
         var errors = new OutputTail();
-        await using var process = await StartAsync(null, script, hasInput: false, cancellationToken);
+        await using var process = await StartAsync(null, script, hasInput: input is not null, cancellationToken);
+        if (input is not null)
+        {
+            await process.WriteAsync(Encoding.UTF8.GetBytes(input), cancellationToken);
+            process.CloseInput();
+        }
+
         var status = await process.RunAsync(CollectAsync, errors.WriteAsync, cancellationToken);
         return (status, output.ToString(), errors);
 

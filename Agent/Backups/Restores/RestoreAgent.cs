@@ -15,6 +15,8 @@ internal sealed class RestoreAgent(
 
     public UpgradeAgent? Upgrades { get; init; }
 
+    public OwnAccounts? Accounts { get; init; }
+
     public async Task ServeAsync(NodeStream stream, CancellationToken cancellationToken)
     {
         var command = await stream.ReceiveAsync<RestoreCommand>(cancellationToken);
@@ -161,7 +163,7 @@ internal sealed class RestoreAgent(
                 swap.Stage(staged.Layout, staged.Warning, staged.Fork);
                 break;
             case Verb.Install:
-                await PrepareLoadAsync(place, swap, command, cancellationToken);
+                await PrepareSwapAsync(place, swap, command, cancellationToken);
                 break;
             case Verb.Load:
                 await LoadAsync(place, swap, command, cancellationToken);
@@ -215,9 +217,14 @@ internal sealed class RestoreAgent(
         DiskPlace place, RestoreCommand command, CancellationToken cancellationToken) =>
         new RestoreDownload(volumes.Disks, downloader, place, command).RunAsync(repositories, cancellationToken);
 
-    private async Task PrepareLoadAsync(
+    private async Task PrepareSwapAsync(
         DiskPlace place, ContentSwap swap, RestoreCommand command, CancellationToken cancellationToken)
     {
+        if (swap.Content == RestoreContent.Former && command.Upgrade is { Plan: null } server)
+        {
+            await Accounts!.CarryAsync(server, cancellationToken);
+        }
+
         if (swap.Content == RestoreContent.Former && place.Journal!.Layout is { KeepsPresent: true } layout)
         {
             await place.RequireUnusedAsync(cancellationToken);
@@ -241,6 +248,9 @@ internal sealed class RestoreAgent(
 
         using var disk = VolumeFiles.OpenDirectory(place.DownloadDirectory);
         await using var dump = File.OpenRead(Path.Combine(place.DownloadDirectory, BackupNames.DumpFile));
+        command.Backup.Accounts = command.KeepsAccounts
+            ? await OwnAccounts.StatementForAsync(place, cancellationToken)
+            : "";
         Loading.Begin(command.OperationId, command.Volume);
         await commands.LoadAsync(command.Backup, dump, cancellationToken);
         Loading.End(command.OperationId);

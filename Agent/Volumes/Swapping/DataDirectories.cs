@@ -19,6 +19,10 @@ internal static partial class DataDirectories
     /// <summary>Recognizes them by their files, for a dump that does not name them.</summary>
     public static List<string> Find(string root) => Search(root, IsOfServer);
 
+    /// <summary>The server whose data directory this is; null for none.</summary>
+    public static DatabaseKind? KindOf(string directory) => DatabaseKind.All
+        .FirstOrDefault(kind => kind.DataFiles?.All(name => Path.Exists(Path.Join(directory, name))) == true);
+
     /// <summary>Recognizes the logs and tablespaces outside those.</summary>
     public static List<string> FindAuxiliary(string root) => Search(root, IsAuxiliary);
 
@@ -89,12 +93,7 @@ internal static partial class DataDirectories
     private static bool IsWithin(string path, string outer) =>
         outer.Length == 0 || path.StartsWith($"{outer}/", StringComparison.Ordinal);
 
-    private static bool IsOfServer(string directory)
-    {
-        return DatabaseKind.All.Any(kind => kind.DataFiles?.All(Has) == true);
-
-        bool Has(string name) => Path.Exists(Path.Join(directory, name));
-    }
+    private static bool IsOfServer(string directory) => KindOf(directory) is not null;
 
     private static List<string> SubdirectoriesOf(string directory, int limit)
     {

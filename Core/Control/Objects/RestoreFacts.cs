@@ -85,6 +85,9 @@ public static class RestoreFacts
     /// <summary>Such a source is only filled in where it is missing, so it needs no lock.</summary>
     internal static bool IsReadOnly(this VolumeRestore row) => row.Bind is { IsReadOnly: true };
 
+    /// <summary>Whether it gets the backup of another service, as staging does from production.</summary>
+    internal static bool IsCopy(this VolumeRestore row) => row.Progress?.CopyOf.Length > 0;
+
     internal static bool Swaps(this VolumeRestore row) => row.Progress.Source != Source.None && !row.IsReadOnly();
 
     internal static IEnumerable<Service> UsersOf(StoreView view, VolumeRestore row) =>

@@ -103,7 +103,7 @@ internal sealed partial class FolderOrder
     private static partial Regex NamespaceDeclaration();
 
     [GeneratedRegex(
-        @"^(?:[a-z]+ )*(?:class|struct|interface|enum|record|delegate .+?) ([A-Z]\w*)", RegexOptions.Multiline)]
+        @"^(?:[a-z]+ )*(?:class|struct|interface|enum|record|union|delegate .+?) ([A-Z]\w*)", RegexOptions.Multiline)]
     private static partial Regex TypeDeclaration();
 
     [GeneratedRegex(@"^using (?:\w+ = )?(?:global::)?([\w.]+);", RegexOptions.Multiline)]

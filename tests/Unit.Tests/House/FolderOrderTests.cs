@@ -22,7 +22,7 @@ public sealed class FolderOrderTests
     [Fact]
     public void OnlyThePlan_ChoosesAmongBackups() => Faults.MustBeNone(
         from file in Orders["Core/Control"].Sources.Concat(Orders["Silo"].Sources)
-        where !file.Key.StartsWith("Core/Control/Backups/Planning/", StringComparison.Ordinal)
+        where !file.Key.StartsWith("Core/Control/Backups/Sources/", StringComparison.Ordinal)
         from match in Regex.Matches(file.Value, @"\b(RestoreCandidates|SnapshotChoices|new SnapshotChoice)\b")
         select $"{file.Key}: it uses {match.Value}, and not SourcePlans");
 

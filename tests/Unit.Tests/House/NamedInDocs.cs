@@ -93,7 +93,7 @@ internal sealed partial class NamedInDocs
         return _sourcesOf[type].Any(text => Regex.IsMatch(text, $@"\b{member}{(isBeginning ? "" : @"\b")}"));
     }
 
-    [GeneratedRegex(@"\b(?:class|struct|interface|enum|record|message|service) ([A-Z]\w+)")]
+    [GeneratedRegex(@"\b(?:class|struct|interface|enum|record|union|message|service) ([A-Z]\w+)")]
     private static partial Regex Declaration();
 
     // Test methods, and values of enums.

@@ -26,6 +26,12 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
     private readonly Option<string?> _node =
         LocalVolumeClient.NodeOption("node that gets the data of dead nodes; by default the manager chooses");
 
+    private readonly Option<string?> _origin = new("--backup-of")
+    {
+        Description = "fill the project from the backups of this other one; its databases keep their passwords",
+        HelpName = "PROJECT",
+    };
+
     private readonly Option<string[]> _only = OnlyOption("restore");
     private readonly Option<string?> _before = BeforeOption();
     private readonly Option<bool> _newest = NewestOption();
@@ -67,7 +73,7 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
         var command = new Command(
             "restore", "Restore the data of a project or a dead node, and set aside what it replaces")
         {
-            _project, _lostNode, _only, _node, _before, _newest, _backups, _force, _dryRun, _discard, _skip,
+            _project, _lostNode, _origin, _only, _node, _before, _newest, _backups, _force, _dryRun, _discard, _skip,
         };
         command.SetAction(RunAsync);
         return command;
@@ -171,10 +177,16 @@ internal sealed class ProjectRestoreCommand(GlobalOptions globals)
             throw new CommandException("specify PROJECT or --lost-node");
         }
 
+        if (result.GetValue(_origin) is "")
+        {
+            throw new CommandException($"{_origin.Name}: must not be empty");
+        }
+
         var before = result.GetValue(_before);
         return new StartRestoreRequest
         {
             Project = result.GetValue(_project) ?? "",
+            BackupOf = result.GetValue(_origin) ?? "",
             Before = before is null ? null : Timestamps.Parse(_before.Name, before, TimeProvider.System.GetUtcNow()),
             LostNodeId = await globals.NodeIdAsync(result, _lostNode, cancellationToken),
             NodeId = await globals.NodeIdAsync(result, _node, cancellationToken),

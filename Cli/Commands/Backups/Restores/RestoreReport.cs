@@ -43,6 +43,11 @@ internal static class RestoreReport
 
     public static void WriteLosses(TextWriter output, IEnumerable<VolumeRestore> rows)
     {
+        foreach (var row in rows.Where(row => row.Progress?.CopyOf.Length > 0))
+        {
+            output.WriteLine($"{row.Volume} gets the data of {row.Progress.BackupOf}.");
+        }
+
         foreach (var row in rows.Where(row => row.Progress?.Loss.Length > 0))
         {
             output.WriteLine($"{row.Volume} {row.Progress.Loss}.");

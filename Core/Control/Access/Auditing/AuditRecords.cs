@@ -68,6 +68,7 @@ public static class AuditRecords
             ReseedVolumeRequest r => $"volume {r.Volume}",
             LocalVolumeRequest r => $"volume {r.Volume}",
             StartRestoreRequest r => (r.Project.Length > 0 ? $"stack {r.Project}" : $"node {r.LostNodeId}")
+                + (r.BackupOf.Length > 0 ? $" from stack {r.BackupOf}" : "")
                 + (r.DryRun ? " (dry run)" : ""),
             UpgradeDatabaseRequest r => Name(view, ObjectKind.Service, r.ServiceId),
             NamedRestoreRequest r => $"restore {r.Name}",

@@ -5,7 +5,7 @@
 #   dump      prints the dump
 #   check     needs no server, and exits with 3 if the image cannot load a dump of dump_version and dump_extensions
 #   ready     checks too, and waits for the server
-#   load      reads the dump
+#   load      reads the dump, and then runs the SQL in own_accounts, which only the copy of another database has
 action=$1
 shift
 export LC_ALL=C

@@ -125,7 +125,7 @@ frame_dump() {
   printf '%s\n' "set global max_allowed_packet = $packet_limit;"
   adapt_dump &&
     printf '%s\n' "commit; set global log_bin_trust_function_creators = $trusts_functions;" \
-      "set global read_only = $read_only; $resume_events flush engine logs; select 'loaded';"
+      "$own_accounts" "set global read_only = $read_only; $resume_events flush engine logs; select 'loaded';"
 }
 
 # Takes the dump's first lines off the input, and sets source_version to the version that they name.

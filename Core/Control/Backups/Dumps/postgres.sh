@@ -180,7 +180,8 @@ adapt_dump() {
     case $line in '\connect '*) break ;; esac
   done
   adapt_databases &&
-    printf '%s\n' "$allow_writes" 'select pg_reload_conf();' "$own_settings" 'checkpoint;' '\echo loaded'
+    printf '%s\n' "$allow_writes" 'select pg_reload_conf();' "${own_accounts:+\\connect template1}" "$own_settings" \
+      "$own_accounts" 'checkpoint;' '\echo loaded'
 }
 
 # Dumps have \restrict since the patch releases of August 2025, and an earlier psql rejects it.

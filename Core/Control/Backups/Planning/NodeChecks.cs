@@ -6,7 +6,9 @@ using SwarmOrleans.Disks;
 
 namespace SwarmOrleans.Control.Backups;
 
-/// <summary>Judges whether the nodes of a restore can take its data. Refusals are <see cref="UseCaseException"/>s.</summary>
+/// <summary>
+/// Judges whether the nodes of a restore can take its data. Refusals are <see cref="UseCaseException"/>s.
+/// </summary>
 internal static class NodeChecks
 {
     /// <summary>Notes in the rows which of them replace data.</summary>

@@ -45,6 +45,8 @@ internal static class RestoreOrders
     public static List<RestorePart> PartsOf(
         StoreView view, RestoreOrder order, PlanFacts facts, IIdSource ids, DateTimeOffset now) => order switch
         {
+            StartRestoreRequest { BackupOf.Length: > 0 } request =>
+                Whole(new ProjectCopies(view, request, ids).Prepare()),
             StartRestoreRequest request => new ProjectRestores(view, request, ids).Split(),
             RestoreFromBackupRequest request => Whole(OfVolume(view, WithPaths(view, request), ids)),
             ArchiveImport archive => Whole(OfArchive(view, archive, ids)),

@@ -10,7 +10,7 @@ public sealed record OrderPlan(IReadOnlyList<PlannedPart> Accepted, IReadOnlyLis
 {
     /// <summary>The restore of an order that has one part.</summary>
     /// <exception cref="UseCaseException">It is refused.</exception>
-    public PlannedRestore Single()
+    public PlannedRestore OnlyRestore()
     {
         if (Refused is [var refused])
         {

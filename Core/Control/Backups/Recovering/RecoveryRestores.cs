@@ -18,7 +18,7 @@ public static class RecoveryRestores
             return new StoreTransaction().Update(new VolumeRestore(waiting) { Error = error, HasNoBackup = true });
         }
 
-        var (rows, warnings) = plan.Single();
+        var (rows, warnings) = plan.OnlyRestore();
         var row = rows[0];
         var transaction = VolumeRestores.Begin(view, [.. rows.Skip(1)]).Update(row);
         foreach (var ofEarlierAttempt in RestoreFacts.GroupOf(view, waiting).Where(other => other.Id != row.Id))

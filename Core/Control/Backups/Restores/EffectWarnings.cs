@@ -30,9 +30,10 @@ internal static class EffectWarnings
     public static IEnumerable<RestoreWarning> OfServices(
         StoreView view, List<VolumeRestore> rows, List<AffectedService> services)
     {
-        foreach (var migration in services.Where(entry => entry.IsMigration))
+        var hasKnownAge = rows[0].Progress.Source != Source.Archive && !rows[0].IsCopy();
+        foreach (var migration in services.Where(entry => entry is { IsMigration: true, RunsAgain: false }))
         {
-            if (migration.IsUndone && rows[0].Progress.Source != Source.Archive)
+            if (migration.IsUndone && hasKnownAge)
             {
                 yield return new(Migration, $"the data is older than the last run of migration {migration.Name}");
             }
@@ -67,7 +68,7 @@ internal static class EffectWarnings
         var getsAccounts = row.GetsDump()
             ? hasPreset
             : row.ClaimsIn(view).Exists(claim => VolumeKinds.HasAccounts(view, claim));
-        if (getsAccounts && PasswordChanges.MayHaveHappened(view, row))
+        if (getsAccounts && !KeptAccounts.AppliesTo(view, row) && PasswordChanges.MayHaveHappened(view, row))
         {
             yield return new(
                 OtherPasswords,
@@ -80,10 +81,14 @@ internal static class EffectWarnings
             yield break;
         }
 
-        yield return new(
-            DumpLoad,
-            $"the database in {row.Title()} gets the configuration of a new server, and resumes no replication; "
-            + "repeat any change that was made in its data directory, or stored there by an SQL statement");
+        if (!row.IsCopy())
+        {
+            yield return new(
+                DumpLoad,
+                $"the database in {row.Title()} gets the configuration of a new server, and resumes no replication; "
+                + "repeat any change that was made in its data directory, or stored there by an SQL statement");
+        }
+
         if (DumpLoaders.LoaderOf(view, row)?.Endpoint?.Ports.Count > 0)
         {
             yield return new(

@@ -30,8 +30,8 @@ internal sealed class ProjectRestores(StoreView view, StartRestoreRequest reques
     private IEnumerable<VolumeRestore> AllRows => _earlier.Concat(_rows);
 
     /// <summary>
-    /// The parts that succeed or fail by themselves (BAK-34). Projects that share data are one part. The first part that
-    /// is accepted has the warnings of what is left out.
+    /// The parts that succeed or fail by themselves (BAK-34). Projects that share data are one part. The first
+    /// accepted part has the warnings of what is left out.
     /// </summary>
     public List<RestorePart> Split()
     {

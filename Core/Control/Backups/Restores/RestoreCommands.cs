@@ -28,7 +28,7 @@ public static class RestoreCommands
             Step.Downloading when progress.Source is Source.Snapshot or Source.Remainder =>
                 Of(view, row, Verb.Download),
             Step.Downloading when progress.Source == Source.SetAside => Of(view, row, Verb.Reuse),
-            Step.Installing => Of(view, row, Verb.Install),
+            Step.Installing => KeptAccounts.InstallOf(view, row),
             Step.Loading when row.IsLoadStarted || VolumeRestores.LoadOf(view, row) is not null =>
                 Of(view, row, Verb.Load),
             Step.Reverting when !RestoreClaims.TasksUsing(view, row).Any(IsStopping) => Of(view, row, Verb.Revert),
@@ -62,6 +62,7 @@ public static class RestoreCommands
             Upgrade = row.Progress.Source == Source.Upgrade && row.Plan is not null ? new UpgradeCommand() : null,
             KeepsEmpty = verb == Verb.Finish && IsPartOfWayBack(view, row),
             ReportsReplayFault = verb == Verb.Download && row.IsRecovery,
+            KeepsAccounts = KeptAccounts.AppliesTo(view, row),
         };
     }
 

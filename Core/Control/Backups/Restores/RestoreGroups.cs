@@ -8,7 +8,9 @@ using Source = SwarmOrleans.Contracts.RestoreProgress.Types.Source;
 
 namespace SwarmOrleans.Control.Backups;
 
-/// <summary>Makes rows that have their sources one restore. Refusals are <see cref="UseCaseException"/>s. Pure.</summary>
+/// <summary>
+/// Makes rows that have their sources one restore. Refusals are <see cref="UseCaseException"/>s. Pure.
+/// </summary>
 internal static class RestoreGroups
 {
     public static PlannedRestore Of(StoreView view, PreparedRestore restore, DateTimeOffset now)

@@ -107,6 +107,8 @@ public static class RestoreRows
         }
 
         row.Progress.BackupOf = LocalMounts.Normalize(name);
+        row.Progress.CopyOf = CopyOrigins.OwnerOf(view, row);
+        CopyOrigins.RequireLevel(view, row);
     }
 
     /// <summary>Gives prepared rows their planned sources. A row that has none keeps its content.</summary>
@@ -160,8 +162,11 @@ public static class RestoreRows
 
     /// <summary>Whether it is a bind mount with the directory of its project, and so with its Compose file.</summary>
     internal static bool HasProjectDirectory(StoreView view, VolumeRestore row) => row.Bind is { IsBoundHere: true }
-        && RestoreFacts.UsersOf(view, row)
-            .Any(user => ProjectPins.DirectoryOf(view, user) is { } path && MountFacts.IsWithin(path, row.Volume));
+        && RestoreFacts.UsersOf(view, row).Any(user => HasProjectDirectory(view, user, row.Volume));
+
+    /// <summary>Whether a path is, or is above, the directory of a service's project.</summary>
+    internal static bool HasProjectDirectory(StoreView view, Service service, string path) =>
+        ProjectPins.DirectoryOf(view, service) is { } directory && MountFacts.IsWithin(directory, path);
 
     // A volume that no service uses gets another's dump as a file.
     private static void SetLoader(StoreView view, VolumeRestore row)

@@ -77,9 +77,13 @@ internal sealed class RestoreScope
             undone = migrations.FindAll(service => UndoneMigrations.IsDue(_view, service));
         }
 
+        // A copy exists to try its own release on the data. A job takes no start command.
+        var repeated = undone.FindAll(service => plan.IsProject && rows[0].IsCopy() && !service.IsJob());
+        var awaited = undone.Except(repeated).ToList();
+
         // What an earlier restore has left stopped stays so while the reason lasts.
-        var due = all.Except(migrations).Where(service => UndoneMigrations.IsDue(_view, service)).Concat(undone);
-        var blocked = DependantsOf(plan.IsProject ? undone : []);
+        var due = all.Except(migrations).Where(service => UndoneMigrations.IsDue(_view, service)).Concat(awaited);
+        var blocked = DependantsOf(plan.IsProject ? awaited : []);
         blocked.UnionWith(DependantsOf(due).Where(id => _view.Find<Service>(id)!.Command?.AwaitsRelease == true));
         var loaders = WithDependencies(_written.Select(row => DumpLoaders.LoaderOf(_view, row)).OfType<Service>());
         var held = HeldBy(plan.IsProject);
@@ -114,6 +118,7 @@ internal sealed class RestoreScope
                 IsLoader = isOurs && isLoader,
                 IsMigration = isMigration,
                 IsUndone = undone.Contains(service),
+                RunsAgain = repeated.Contains(service),
                 StaysStopped = blocked.Contains(service.Id),
                 CommandSequence = service.Command?.Sequence ?? 0,
             };
@@ -169,7 +174,20 @@ internal sealed class RestoreScope
             }
         }
 
-        return data.Select(row => row.Progress.RestoredTime).MinBy(time => time?.Seconds ?? long.MinValue);
+        return data.Select(TimeOf).OrderBy(time => time?.Seconds ?? long.MinValue).FirstOrDefault();
+    }
+
+    // Another project's data has seen none of this one's migrations. The run on a copy adds nothing that the former
+    // content lacks, unless a migration was due on that too.
+    private Timestamp? TimeOf(VolumeRestore row)
+    {
+        var copy = _view.Find<VolumeRestore>(row.Progress.UndoesId)?.Progress;
+        if (copy is { CopyOf.Length: > 0 } && Equals(copy.FormerTime, copy.SwappedAt))
+        {
+            return copy.EndedAt;
+        }
+
+        return row.IsCopy() ? null : row.Progress.RestoredTime;
     }
 
     private bool HasDatabase(Service migration)

@@ -60,7 +60,7 @@ internal static class RestoreServices
             }
 
             var awaitsRelease = draft.HasSucceeded ? entry.StaysStopped : service.Command?.AwaitsRelease == true;
-            if (entry.WasRunning && !awaitsRelease)
+            if ((entry.WasRunning && !awaitsRelease) || (entry.RunsAgain && draft.HasSucceeded))
             {
                 starting.Add(service);
             }
@@ -80,12 +80,13 @@ internal static class RestoreServices
 
     private static void StartInOrder(RestoreDraft draft, List<Service> starting, HashSet<string> moved)
     {
-        // Migrations connect the others, but nothing waits for them.
-        var migrations = ServicesOf(draft).Where(pair => pair.Entry.IsMigration).Select(pair => pair.Service).ToList();
+        // Migrations connect the others, but nothing waits for one that does not run.
+        var all = ServicesOf(draft).Where(pair => pair.Entry.IsMigration).Select(pair => pair.Service).ToList();
+        var migrations = all.FindAll(service => !starting.Contains(service));
         var names = migrations.Select(s => s.Spec.Annotations.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var order = new StartOrder(starting.Concat(migrations));
         var hasMoved = draft.HasSucceeded && draft.Rows.Exists(RestoreFacts.ChangesNode);
-        foreach (var service in starting.Where(s => s.IsStopped() || hasMoved || moved.Contains(s.Id)))
+        foreach (var service in starting.Where(NeedsCommand))
         {
             if (hasMoved || moved.Contains(service.Id))
             {
@@ -106,6 +107,10 @@ internal static class RestoreServices
                 StartOrder.StartNow(service);
             }
         }
+
+        // The others get their tasks back when their volumes are unlocked.
+        bool NeedsCommand(Service service) =>
+            service.IsStopped() || all.Contains(service) || hasMoved || moved.Contains(service.Id);
     }
 
     private static void Stop(AffectedService entry, Service service)

@@ -96,7 +96,7 @@ internal static class RestoreWaits
         }
 
         var services = draft.Plan.Services
-            .Where(entry => entry.WasRunning)
+            .Where(entry => entry.WasRunning || (entry.RunsAgain && draft.HasSucceeded))
             .Select(entry => draft.View.Find<Service>(entry.Id))
             .OfType<Service>()
             .Where(service => !service.PendingDelete && (!service.IsStopped() || service.PendingStart is not null))

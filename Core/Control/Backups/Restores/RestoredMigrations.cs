@@ -29,9 +29,12 @@ internal static class RestoredMigrations
                 {
                     DataTime = dataTime,
                     RestoredAt = draft.Now.ToTimestamp(),
-                    IsHeld = earlier?.IsHeld == true,
+                    IsHeld = earlier?.IsHeld == true && !entry.RunsAgain,
                 };
-                draft.Plan.NextSteps.Add(UndoneMigrations.ChoicesOf(draft.View, stored, dataTime));
+                if (!entry.RunsAgain)
+                {
+                    draft.Plan.NextSteps.Add(UndoneMigrations.ChoicesOf(draft.View, stored, dataTime));
+                }
             }
             else if (earlier is { IsHeld: false } && dataTime is not null && !draft.Rows[0].IsRecovery)
             {

@@ -106,6 +106,7 @@ public sealed class RestoreWish
         return Join(
             "backup restore",
             Request.Project,
+            Request.BackupOf.Length > 0 ? $"--backup-of {CommandWords.Quote(Request.BackupOf)}" : "",
             NodeFlag(view, "--lost-node", Request.LostNodeId),
             NodeFlag(view, "--node", Request.NodeId),
             Flags("--only", Request.Only),

@@ -30,9 +30,12 @@ public static class SnapshotChoices
 
         if (volume != restore.Volume)
         {
-            var others = view.LocalVolumes.ClaimsOf(volume);
-            claims = others.DistinctBy(claim => claim.NodeId).Count() == 1 ? [.. others] : [];
-            owners = claims.ConvertAll(BackupUnits.OwnerOf);
+            var original = restore.Progress!.CopyOf;
+            var others = view.LocalVolumes.ClaimsOf(volume)
+                .Where(claim => original.Length == 0 || BackupUnits.OwnerOf(claim) == original)
+                .ToList();
+            claims = others.DistinctBy(claim => claim.NodeId).Count() == 1 ? others : [];
+            owners = original.Length > 0 ? [original] : claims.ConvertAll(BackupUnits.OwnerOf);
         }
 
         var last = owners

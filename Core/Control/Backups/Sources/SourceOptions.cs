@@ -120,7 +120,14 @@ internal sealed record SourceOptions(RestoreCandidates Candidates, List<BackupSn
             return;
         }
 
-        var lack = $"{row.Title()} has no backup{(wish.Before is null ? "" : " from before that time")}";
+        var none = $"has no backup{(wish.Before is null ? "" : " from before that time")}";
+        if (row.IsCopy())
+        {
+            throw UseCaseException.Precondition(
+                $"{row.Progress.BackupOf} {none}; see \"swarmctl backup ls\", or name the other volumes with --only");
+        }
+
+        var lack = $"{row.Title()} {none}";
         if (row.ChangesNode() && !row.IsReadOnly())
         {
             throw UseCaseException.Precondition(

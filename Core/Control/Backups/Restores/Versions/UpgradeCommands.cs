@@ -62,27 +62,14 @@ internal static class UpgradeCommands
     private static UpgradeCommand Of(StoreView view, VolumeRestore row, Service service)
     {
         var upgrade = row.Plan.Upgrade;
-        var container = service.Spec.Task.Container;
         var next = service.Spec.Clone();
         ServerVersions.Apply(view, next, upgrade);
         var dump = new DumpContents { ServerVersion = $"{upgrade.Former.Major}" };
         dump.Extensions.AddRange(upgrade.Facts.Extensions);
-        return new UpgradeCommand
+        return new UpgradeCommand(IsolatedServers.CommandOf(view, row, service, upgrade.Slot))
         {
             Plan = upgrade,
-            Task = new SwarmTask
-            {
-                Id = row.OperationId,
-                ServiceId = service.Id,
-                ServiceAnnotations = service.Spec.Annotations,
-                Slot = upgrade.Slot,
-                NodeId = row.TargetNodeId,
-                Spec = service.Spec.Task,
-            },
             Next = next.Task.Container,
-            Node = view.Find<Node>(row.TargetNodeId)?.Description,
-            Secrets = { container.Secrets.Select(secret => view.Find<Secret>(secret.SecretId)).OfType<Secret>() },
-            Configs = { container.Configs.Select(config => view.Find<Config>(config.ConfigId)).OfType<Config>() },
             Script = ScriptOf(service.Spec, dump),
             ClosingLine = DumpPreset.Postgres.ClosingLine,
         };
