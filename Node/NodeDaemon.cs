@@ -26,6 +26,7 @@ using SwarmOrleans.Daemon.ShuttingDown;
 using SwarmOrleans.Daemon.Starting;
 using SwarmOrleans.Disks;
 using SwarmOrleans.EngineApi.Membership;
+using SwarmOrleans.Restic;
 using SwarmOrleans.Security;
 using SwarmOrleans.ServiceDefaults;
 using SwarmOrleans.Silo.Hosting;
@@ -187,6 +188,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             renewer.RunAsync,
             stop => keeper.RunAsync(renewer, stop),
             addressing.Finder.RunAsync,
+            new ResticRepositories(TimeProvider.System).CleanUpAsync,
             WatchAddressAsync);
 
         // A manager's agent turns to it first. To others only when it takes long: they may know that it is a manager no more.
@@ -341,6 +343,7 @@ internal sealed partial class NodeDaemon(NodeOptions options, LocalNode local, I
             ClusterVolumes = docker.ClusterVolumes,
             AgentId = RandomIdSource.Secure.NewId(),
             MachineStart = MachineState.Start,
+            MachineName = Environment.MachineName,
             Hostname = options.Hostname,
             TlsInfo = () => security.Current.TlsInfo,
             OnDescription = description =>

@@ -42,6 +42,9 @@ public sealed class AgentOptions
     /// <summary>Changes with each boot of the machine; empty if managers are to ask for no confirmations.</summary>
     public string MachineStart { get; init; } = "";
 
+    /// <summary>The kernel's host name without its domain; empty if it is unknown.</summary>
+    public string MachineName { get; init; } = "";
+
     /// <summary>Host name to show instead of the executor's; empty for that.</summary>
     public string Hostname { get; init; } = "";
 

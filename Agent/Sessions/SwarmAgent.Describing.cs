@@ -68,6 +68,7 @@ public sealed partial class SwarmAgent
             description.Hostname = options.Hostname;
         }
 
+        description.MachineName = options.MachineName == description.Hostname ? "" : options.MachineName;
         description.TlsInfo = options.TlsInfo?.Invoke() ?? description.TlsInfo;
         ProtocolLevels.Advertise(description, allowsExec: !options.DisablesExec);
         options.OnDescription?.Invoke(description);

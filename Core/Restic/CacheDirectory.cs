@@ -1,8 +1,8 @@
 namespace SwarmOrleans.Restic;
 
 /// <summary>
-/// The cache of one run of restic. Without one it requests every directory by itself, and a lasting one would hide
-/// damage on the target. A lock tells the caches in use from those that a crash has left.
+/// The cache of one run of restic. Without one it requests every directory by itself. It is empty unless it is a
+/// <see cref="LastingCache"/>, which hides damage on the target. A lock tells the caches in use from the others.
 /// </summary>
 internal sealed class CacheDirectory : IDisposable
 {
@@ -12,6 +12,7 @@ internal sealed class CacheDirectory : IDisposable
     private static readonly TimeSpan MinAbandonedAge = TimeSpan.FromMinutes(1);
 
     private readonly FileStream _lock;
+    private bool _isKept;
 
     private CacheDirectory(DirectoryInfo directory)
     {
@@ -19,15 +20,17 @@ internal sealed class CacheDirectory : IDisposable
         _lock = Lock(FullName);
     }
 
+    /// <summary>swarmd's directory for all caches.</summary>
+    public static string Root => Environment.GetEnvironmentVariable("CACHE_DIRECTORY")
+        ?? Path.Combine("/", Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache/swarmd");
+
     public string FullName { get; }
 
     public static CacheDirectory Create(TimeProvider time)
     {
-        var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-        var root = Environment.GetEnvironmentVariable("CACHE_DIRECTORY") ?? Path.Combine("/", home, ".cache/swarmd");
         try
         {
-            return CreateIn(Path.Combine(root, "restic"), time.GetUtcNow());
+            return CreateIn(Path.Combine(Root, "restic"), time.GetUtcNow());
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -37,9 +40,7 @@ internal sealed class CacheDirectory : IDisposable
 
     public static CacheDirectory CreateIn(string path, DateTimeOffset now)
     {
-        var root = OperatingSystem.IsWindows()
-            ? Directory.CreateDirectory(path)
-            : Directory.CreateDirectory(path, Private);
+        var root = CreatePrivate(path);
         foreach (var other in root.GetDirectories())
         {
             if (now.UtcDateTime - other.LastWriteTimeUtc > MinAbandonedAge)
@@ -51,10 +52,23 @@ internal sealed class CacheDirectory : IDisposable
         return new CacheDirectory(root.CreateSubdirectory(Path.GetRandomFileName()));
     }
 
+    /// <summary>Locks a directory that stays after the run.</summary>
+    /// <exception cref="IOException">Another run has locked it.</exception>
+    public static CacheDirectory Keep(string path) => new(CreatePrivate(path)) { _isKept = true };
+
+    public static DirectoryInfo CreatePrivate(string path) =>
+        OperatingSystem.IsWindows() ? Directory.CreateDirectory(path) : Directory.CreateDirectory(path, Private);
+
+    /// <summary>Has it deleted at the end of the run.</summary>
+    public void Discard() => _isKept = false;
+
     public void Dispose()
     {
         _lock.Dispose();
-        DeleteUnlessLocked(FullName);
+        if (!_isKept)
+        {
+            DeleteUnlessLocked(FullName);
+        }
     }
 
     private static FileStream Lock(string directory) =>

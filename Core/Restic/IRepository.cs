@@ -18,20 +18,24 @@ public interface IRepositories
 /// </summary>
 public interface IRepository
 {
+    /// <summary>Its locks.</summary>
+    IRepositoryLocks Locks { get; }
+
+    /// <summary>
+    /// The same repository, for which listings, uploads and <see cref="ForgetAsync"/> keep a cache on this machine.
+    /// They still see which files the target has, but not that one of them has become corrupt.
+    /// </summary>
+    /// <param name="user">Who keeps the cache. All its calls must have the same password.</param>
+    IRepository WithCache(string user);
+
+    /// <summary>Adds an <see cref="Upload.SnapshotFile"/> of another machine to the cache, if there is one.</summary>
+    void AddToCache(ReadOnlyMemory<byte> snapshotFile);
+
     /// <summary>Creates it.</summary>
     Task CreateAsync(CancellationToken cancellationToken);
 
     /// <summary>Lets another password open it too.</summary>
     Task AddKeyAsync(string password, CancellationToken cancellationToken);
-
-    /// <summary>Removes the locks of processes that have died.</summary>
-    Task UnlockAsync(CancellationToken cancellationToken);
-
-    /// <summary>Its locks. It fails if one is released meanwhile.</summary>
-    Task<IReadOnlyList<RepositoryLock>> ListLocksAsync(CancellationToken cancellationToken);
-
-    /// <summary>Removes every lock, whether its owner runs or not.</summary>
-    Task RemoveAllLocksAsync(CancellationToken cancellationToken);
 
     /// <summary>Its snapshots.</summary>
     Task<SnapshotList> ListAsync(CancellationToken cancellationToken);
@@ -100,6 +104,19 @@ public interface IRepository
         IReadOnlyList<string> snapshotIds, CancellationToken cancellationToken);
 }
 
+/// <summary>The locks of one repository. Removing one sends no signal to another process (BAK-23).</summary>
+public interface IRepositoryLocks
+{
+    /// <summary>Those that can be read.</summary>
+    Task<IReadOnlyList<RepositoryLock>> ListAsync(CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Removes some locks, those that have expired, and those that dead processes of this machine have left. One can
+    /// stay for as long as a live lock does.
+    /// </summary>
+    Task RemoveAsync(IReadOnlyCollection<RepositoryLock> abandoned, CancellationToken cancellationToken);
+}
+
 /// <summary>A snapshot that is not complete yet.</summary>
 /// <param name="SnapshotId">Its ID until it is completed.</param>
 /// <param name="Files">Its regular files.</param>
@@ -112,6 +129,9 @@ public sealed record Upload(string SnapshotId, long Files, long SizeBytes, long 
 
     /// <summary>The WAL in a base backup, which is known only at its end.</summary>
     public WalSpan? Wal { get; init; }
+
+    /// <summary>Its encrypted file on the target; empty unless the upload has kept a cache.</summary>
+    public ReadOnlyMemory<byte> SnapshotFile { get; init; }
 }
 
 /// <summary>The snapshots that swarmd has made. Those that users have made themselves are in neither list.</summary>

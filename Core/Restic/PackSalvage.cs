@@ -17,7 +17,7 @@ internal sealed class PackSalvage(ResticLauncher launcher, TimeProvider time)
         var copies = new ResticRepository(_salvage, time);
         try
         {
-            await copies.UnlockAsync(cancellationToken);
+            await copies.Locks.RemoveAsync([], cancellationToken);
         }
         catch (ResticException e) when (e.Error == ResticError.NoRepository)
         {

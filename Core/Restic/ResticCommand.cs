@@ -9,7 +9,16 @@ internal sealed record ResticCommand(IReadOnlyList<string> Arguments, bool IsTra
     public TimeSpan StallLimit => TimeSpan.FromMinutes(IsTransfer ? 10 : 1);
 
     /// <summary>For how long it is repeated while another process holds a lock.</summary>
-    public TimeSpan LockWait { get; init; } = TimeSpan.FromSeconds(12);
+    /// <remarks>By default that is long enough for the leader to remove the lock of a machine that has died.</remarks>
+    public TimeSpan LockWait { get; init; } = TimeSpan.FromMinutes(1);
+
+    public bool TakesLock => Arguments[0] is not ("init" or "unlock") && !Arguments.Contains("--no-lock");
+
+    /// <summary>Used in place of an empty cache or none, unless another run is using it.</summary>
+    public LastingCache? Cache { get; init; }
+
+    /// <summary>The programs that start restic, with their arguments.</summary>
+    public IReadOnlyList<string> Wrapper { get; init; } = [];
 
     public string WorkingDirectory { get; init; } = "/";
 

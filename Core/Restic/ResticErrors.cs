@@ -66,6 +66,9 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
     /// <summary>It has left out a snapshot that it could not read, which does not change its exit status.</summary>
     public bool HasSkippedSnapshots { get; private set; }
 
+    /// <summary>It could not remove its lock, which does not change its exit status either.</summary>
+    public bool HasLeftLock { get; private set; }
+
     /// <summary>It has met missing or corrupt data, and was not merely killed or refused.</summary>
     public bool IsAboutData { get; private set; }
 
@@ -100,6 +103,7 @@ internal sealed partial class ResticErrors(TargetAccess access, ResticCommand co
         var isFailedRead = Has(line, "download error") || (Has(line, "Load(") && Has(line, ") failed: "));
         _isOverLimit |= _full is null && HasAny(line, LimitAnswers);
         _hasTargetFailed |= _isOverLimit || (isFailedRead && HasAny(line, RefusalAnswers));
+        HasLeftLock |= Has(line, "error while unlocking");
         IsAboutData |= Has(line, "not found") || HasAny(line, DamageAnswers);
         if (Retry().Match(line) is { Success: true } retry)
         {

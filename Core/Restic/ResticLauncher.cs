@@ -13,8 +13,13 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
 
     public string Name => name;
 
+    /// <summary>Where this machine keeps what outlasts a run.</summary>
+    public string CacheRoot { get; init; } = CacheDirectory.Root;
+
+    public string Location => $"{access.Url}/{name}";
+
     /// <summary>Another repository with the same target and password.</summary>
-    public ResticLauncher For(string other) => new(access, other, password, time);
+    public ResticLauncher For(string other) => new(access, other, password, time) { CacheRoot = CacheRoot };
 
     /// <summary>Runs a command without input, and returns its output.</summary>
     public Task<string> RunAsync(ResticCommand command, CancellationToken cancellationToken) =>
@@ -37,7 +42,7 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
                 var delay = LockRetries.At(attempt);
                 waited += delay;
                 await Task.Delay(delay, time, cancellationToken);
-                await new ResticLocks(this, time).RemoveStaleAsync(cancellationToken);
+                await new ResticLocks(this, time).RemoveAsync([], cancellationToken);
             }
         }
     }
@@ -56,8 +61,9 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
         CacheDirectory? cache = null;
         try
         {
-            List<string> words = [.. prefix, restic.Path, command.Arguments[0]];
-            if (command.IsTransfer)
+            List<string> words = [.. prefix, .. command.Wrapper, restic.Path, command.Arguments[0]];
+            cache = command.Cache?.TryUse();
+            if (cache is null && command.IsTransfer)
             {
                 cache = CacheDirectory.Create(time);
                 command.FillCache?.Invoke(cache.FullName);
@@ -67,7 +73,10 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
             var process = await StartOnOwnThreadAsync(StartInfoOf(words, command, files));
             ResticPriority.RaiseOomScore(process.Id);
             var errors = new ResticErrors(access, command);
-            return new ResticProcess(process, files, cache, errors, command.StallLimit, time, cancellationToken);
+            return new ResticProcess(process, files, cache, errors, command.StallLimit, time, cancellationToken)
+            {
+                Note = command.TakesLock ? RunNote.Write(CacheRoot, Location, process.Id) : null,
+            };
         }
         catch (Exception e) when (e is Win32Exception or IOException or UnauthorizedAccessException)
         {
@@ -131,6 +140,11 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
             RedirectStandardError = true,
         };
         SetEnvironment(info.Environment);
+        if (command.Cache?.KeyId is { Length: > 0 } keyId)
+        {
+            info.Environment["RESTIC_KEY_HINT"] = keyId;
+        }
+
         if (command.Source is not null)
         {
             info.Environment["RESTIC_FROM_REPOSITORY"] = $"{access.Url}/{command.Source}";
@@ -157,7 +171,7 @@ internal sealed class ResticLauncher(TargetAccess access, string name, string pa
         }
 
         environment["TZ"] = "UTC";
-        environment["RESTIC_REPOSITORY"] = $"{access.Url}/{name}";
+        environment["RESTIC_REPOSITORY"] = Location;
         environment["RESTIC_PASSWORD"] = password;
     }
 

@@ -1,80 +1,84 @@
-using System.Globalization;
 using static SwarmOrleans.Restic.ResticCommand;
 
 namespace SwarmOrleans.Restic;
 
 /// <summary>
-/// Lists and removes the locks of a repository (BAK-23). It never runs a plain <c>restic unlock</c>, which tests a lock
-/// by sending SIGHUP to its process ID. After a reboot, another program may have that ID.
+/// Lists and removes the locks of a repository (BAK-23). restic cannot remove a chosen lock. <c>restic unlock</c>
+/// removes the expired ones, and those with its own host name whose process does not take a SIGHUP. So it runs in
+/// namespaces of its own, where it has the host name of the dead locks, and no process is there to be signalled.
 /// </summary>
-internal sealed class ResticLocks(ResticLauncher launcher, TimeProvider time)
+internal sealed class ResticLocks(ResticLauncher launcher, TimeProvider time) : IRepositoryLocks
 {
-    // restic honours a lock for this long. Its owner renews it every five minutes.
-    private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(30);
+    private const string NoMachine = "swarmd.invalid";
+    private const int MaxAttempts = 3;
+    private const int MaxHostnameLength = 64;
 
-    /// <summary>Whether a lock has expired, or is of a process on this machine that no longer runs restic.</summary>
-    public static bool IsStale(RepositoryLock held, DateTimeOffset now)
-    {
-        var isOfThisMachine = held.Hostname == Environment.MachineName;
-        return now - held.Time > Lifetime || (isOfThisMachine && !RunsRestic(held.ProcessId));
-    }
+    private static readonly Lazy<Task<bool>> HasNamespaces = new(ProbeAsync);
 
-    /// <summary>It fails if a lock is released meanwhile.</summary>
-    public async Task<IReadOnlyList<RepositoryLock>> ListAsync(CancellationToken cancellationToken)
-    {
-        var locks = new List<RepositoryLock>();
-        foreach (var id in await ListIdsAsync(cancellationToken))
-        {
-            locks.Add(await ReadAsync(id, cancellationToken));
-        }
+    /// <summary>The host names under which restic removes dead locks, and no live one.</summary>
+    public static List<string> HostnamesFor(
+        IEnumerable<RepositoryLock> dead, IEnumerable<RepositoryLock> live, DateTimeOffset now) =>
+    [
+        .. dead.Select(held => HasExpired(held, now) ? NoMachine : held.Hostname)
+            .Except(live.Select(held => held.Hostname))
+            .Where(name => name.Length <= MaxHostnameLength && !name.Any(char.IsControl)),
+    ];
 
-        return locks;
-    }
+    public async Task<IReadOnlyList<RepositoryLock>> ListAsync(CancellationToken cancellationToken) =>
+        await ReadAsync(await ListIdsAsync(cancellationToken), cancellationToken);
 
-    public Task RemoveAllAsync(CancellationToken cancellationToken) =>
-        launcher.RunAsync(Quick("unlock", "--remove-all"), cancellationToken);
-
-    /// <summary>restic cannot remove single locks, so stale ones stay for as long as there is a live one.</summary>
-    public async Task RemoveStaleAsync(CancellationToken cancellationToken)
+    public async Task RemoveAsync(IReadOnlyCollection<RepositoryLock> abandoned, CancellationToken cancellationToken)
     {
         var ids = await ListIdsAsync(cancellationToken);
-        foreach (var id in ids)
+        for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            if (!await IsStaleAsync(id, cancellationToken))
+            var locks = await ReadAsync(ids, cancellationToken);
+            var now = time.GetUtcNow();
+            var dead = locks.FindAll(held => abandoned.Contains(held)
+                || HasExpired(held, now)
+                || RunNote.HasEnded(launcher.CacheRoot, launcher.Location, held));
+            if (dead.Count == 0)
             {
                 return;
             }
-        }
 
-        if (ids.Length > 0 && !(await ListIdsAsync(cancellationToken)).Except(ids).Any())
-        {
-            await RemoveAllAsync(cancellationToken);
+            var known = ids;
+            ids = await ListIdsAsync(cancellationToken);
+            if (!ids.Except(known).Any())
+            {
+                await UnlockAsync(dead, [.. locks.Except(dead)], cancellationToken);
+                return;
+            }
         }
     }
 
-    private static bool RunsRestic(int processId)
-    {
-        try
-        {
-            var name = File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{processId}/comm"));
-            return name.StartsWith("restic", StringComparison.Ordinal);
-        }
-        catch (IOException)
-        {
-            return false;
-        }
-    }
+    private static bool HasExpired(RepositoryLock held, DateTimeOffset now) =>
+        now - held.Time > RepositoryLock.Lifetime;
 
-    private async Task<bool> IsStaleAsync(string id, CancellationToken cancellationToken)
+    private static string[] NamespacesWith(string hostname) =>
+    [
+        "unshare", "--uts", "--pid", "--fork", "--kill-child",
+        "sh", "-c", """printf '%s\n' "$0" > /proc/sys/kernel/hostname && exec "$@" """, hostname,
+    ];
+
+    private static async Task<bool> ProbeAsync() =>
+        await Programs.TryAsync([.. NamespacesWith(NoMachine), "true"], CancellationToken.None) is not null;
+
+    private async Task UnlockAsync(
+        List<RepositoryLock> dead, List<RepositoryLock> live, CancellationToken cancellationToken)
     {
-        try
+        if (await HasNamespaces.Value.WaitAsync(cancellationToken))
         {
-            return IsStale(await ReadAsync(id, cancellationToken), time.GetUtcNow());
+            foreach (var hostname in HostnamesFor(dead, live, time.GetUtcNow()))
+            {
+                var command = Quick("unlock") with { Wrapper = NamespacesWith(hostname) };
+                await launcher.RunAsync(command, cancellationToken);
+            }
         }
-        catch (ResticException e) when (e.Error == ResticError.Other)
+        else if (live.Count == 0)
         {
-            // Its owner has just released or renewed it.
-            return false;
+            // Only root has namespaces. Beside a dead lock, nobody can have taken an exclusive one since the listing.
+            await launcher.RunAsync(Quick("unlock", "--remove-all"), cancellationToken);
         }
     }
 
@@ -84,6 +88,26 @@ internal sealed class ResticLocks(ResticLauncher launcher, TimeProvider time)
         return output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 
-    private async Task<RepositoryLock> ReadAsync(string id, CancellationToken cancellationToken) => ResticOutput.LockOf(
-        await launcher.RunAsync(Quick("cat", "lock", "--no-lock", "--quiet", id), cancellationToken));
+    private async Task<List<RepositoryLock>> ReadAsync(string[] ids, CancellationToken cancellationToken)
+    {
+        var locks = new List<RepositoryLock>();
+        foreach (var id in ids)
+        {
+            var command = Quick("cat", "lock", "--no-lock", "--quiet", id);
+            await using var process = await launcher.StartAsync(command, cancellationToken);
+            try
+            {
+                locks.Add(ResticOutput.LockOf(await process.FinishAsync()));
+            }
+            catch (ResticException e) when (e.Error == ResticError.Other && IsGoneOrCorrupt(e, process))
+            {
+                // Its owner has just released or renewed it, or has died while writing it.
+            }
+        }
+
+        return locks;
+    }
+
+    private static bool IsGoneOrCorrupt(ResticException error, ResticProcess process) =>
+        process.Errors.IsAboutData || error.Message.Contains("no matching ID", StringComparison.Ordinal);
 }

@@ -41,9 +41,13 @@ internal static partial class ResticOutput
         Parse(output, "a configuration", root =>
             Convert.ToHexStringLower(Convert.FromHexString(root.GetProperty("id").ToString())));
 
+    /// <summary>The ID of the key that the password has opened, from <c>key list --json</c>.</summary>
+    public static string CurrentKeyOf(string output) => Parse(output, "a list of keys", root =>
+        root.EnumerateArray().First(key => key.GetProperty("current").GetBoolean()).GetProperty("id").ToString());
+
     /// <summary>The lock of <c>cat lock</c>.</summary>
     public static RepositoryLock LockOf(string output) => Parse(output, "a lock", root => new RepositoryLock(
-        root.GetProperty("hostname").ToString().Split('.')[0], root.GetProperty("exclusive").GetBoolean())
+        root.GetProperty("hostname").ToString(), root.GetProperty("exclusive").GetBoolean())
     {
         ProcessId = root.GetProperty("pid").GetInt32(),
         Time = root.GetProperty("time").GetDateTimeOffset(),

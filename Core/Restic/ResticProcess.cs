@@ -52,6 +52,9 @@ internal sealed class ResticProcess : IAsyncDisposable
 
     public ResticErrors Errors { get; }
 
+    /// <summary>Null if it takes no lock.</summary>
+    public RunNote? Note { get; init; }
+
     /// <summary>Completes when it has exited and all its errors are read.</summary>
     public Task Ended { get; }
 
@@ -92,6 +95,16 @@ internal sealed class ResticProcess : IAsyncDisposable
         // Its input stays open until it is gone: at the end of the input, it would save a snapshot.
         await _stop.CancelAsync();
         await Ended;
+        var status = _process.ExitCode;
+        var error = status == 0 || _wasStopped ? null : Errors.ToException(status);
+        Note?.End(mayHaveLeftLock: status != 0 || _wasStopped || Errors.HasLeftLock);
+
+        // restic does not flush its cache, so a power cut can corrupt it, and older versions do not heal it.
+        if (Errors.HasSkippedSnapshots || error is { Error: ResticError.Other, IsAboutRepository: true })
+        {
+            _cache?.Discard();
+        }
+
         _process.DisposeWithPipes();
         _files.Dispose();
         _cache?.Dispose();

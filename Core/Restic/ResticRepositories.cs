@@ -11,6 +11,10 @@ public sealed class ResticRepositories(TimeProvider time) : IRepositories
     private const int Rounds = 600_000;
     private const int KeyBytes = 32;
 
+    private static readonly TimeSpan CleanUpInterval = TimeSpan.FromHours(1);
+
+    internal string CacheRoot { get; init; } = CacheDirectory.Root;
+
     /// <summary>Why this machine's restic cannot be used; empty if it can.</summary>
     public static async Task<string> FindProblemAsync(CancellationToken cancellationToken)
     {
@@ -25,10 +29,21 @@ public sealed class ResticRepositories(TimeProvider time) : IRepositories
         }
     }
 
+    /// <summary>Deletes this machine's unused caches every hour, until it is cancelled.</summary>
+    public async Task CleanUpAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.Delay(CleanUpInterval, time, cancellationToken);
+            LastingCache.CleanUp(CacheRoot, time.GetUtcNow());
+            RunNote.CleanUp(CacheRoot, time.GetUtcNow());
+        }
+    }
+
     /// <inheritdoc/>
     public IRepository Open(TargetAccess access, string name, string password)
     {
-        return new ResticRepository(new ResticLauncher(access, name, password, time), time);
+        return new ResticRepository(new ResticLauncher(access, name, password, time) { CacheRoot = CacheRoot }, time);
     }
 
     /// <inheritdoc/>

@@ -5,7 +5,8 @@ using static SwarmOrleans.Restic.ResticCommand;
 namespace SwarmOrleans.Restic;
 
 /// <summary>Does each operation with restic's commands.</summary>
-internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider time) : IRepository
+internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider time, LastingCache? cache = null)
+    : IRepository
 {
     private const int MaxListAttempts = 3;
     private const int MaxIdsPerCommand = 1000;
@@ -13,44 +14,33 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     // Somebody may be reading the repository with a lock. Giving up would pause or stop the tasks once more.
     private static readonly TimeSpan CompletionLockWait = TimeSpan.FromMinutes(10);
 
-    private readonly ResticLocks _locks = new(launcher, time);
+    public IRepositoryLocks Locks { get; } = new ResticLocks(launcher, time);
+
+    public IRepository WithCache(string user)
+    {
+        var lasting = new LastingCache(launcher.CacheRoot, $"{user} {launcher.Location}", time);
+        return new ResticRepository(launcher, time, lasting);
+    }
+
+    public void AddToCache(ReadOnlyMemory<byte> snapshotFile) => cache?.AddSnapshot(snapshotFile);
 
     public Task CreateAsync(CancellationToken cancellationToken) => launcher.RunAsync(Quick("init"), cancellationToken);
 
     public Task AddKeyAsync(string password, CancellationToken cancellationToken) =>
         launcher.RunAsync(Quick("key", "add") with { NewPassword = password }, cancellationToken);
 
-    public Task UnlockAsync(CancellationToken cancellationToken) => _locks.RemoveStaleAsync(cancellationToken);
-
-    public Task<IReadOnlyList<RepositoryLock>> ListLocksAsync(CancellationToken cancellationToken) =>
-        _locks.ListAsync(cancellationToken);
-
-    public Task RemoveAllLocksAsync(CancellationToken cancellationToken) => _locks.RemoveAllAsync(cancellationToken);
-
     public async Task<SnapshotList> ListAsync(CancellationToken cancellationToken)
     {
-        // Without a lock, a snapshot can be replaced between being listed and being read. So one is unreadable only
-        // if its file is there before and after an attempt to read it.
-        string[] before = [];
-        for (var attempt = 1; ; attempt++)
+        try
         {
-            var command = Quick("snapshots", "--no-lock", "--json");
-            await using var process = await launcher.StartAsync(command, cancellationToken);
-            var output = await process.FinishAsync();
-            var list = ResticOutput.SnapshotsOf(output, isWhole: !process.Errors.HasSkippedSnapshots);
-            if (!process.Errors.HasSkippedSnapshots)
-            {
-                return list;
-            }
-
-            var files = await launcher.RunAsync(Quick("list", "snapshots", "--no-lock", "--quiet"), cancellationToken);
-            var skipped = files.Split('\n', StringSplitOptions.RemoveEmptyEntries).Except(list.Ids).ToArray();
-            if (attempt == MaxListAttempts || !skipped.Except(before).Any())
-            {
-                return list with { UnreadableIds = [.. skipped.Intersect(before).Order(StringComparer.Ordinal)] };
-            }
-
-            before = skipped;
+            var list = await ListAsync(cache, cancellationToken);
+            await NoteKeyAsync(cancellationToken);
+            return list;
+        }
+        catch (ResticException e) when (cache is not null && e.Error == ResticError.Other && e.IsAboutRepository)
+        {
+            // The disk of the cache may be full.
+            return await ListAsync(null, cancellationToken);
         }
     }
 
@@ -70,8 +60,11 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
         {
             WorkingDirectory = Path.GetDirectoryName(directory) ?? "/",
             MayFilesVanish = isLive,
+            Cache = cache,
         };
-        return ResticOutput.UploadOf(await launcher.RunAsync(command, cancellationToken));
+        var upload = ResticOutput.UploadOf(await launcher.RunAsync(command, cancellationToken));
+        await NoteKeyAsync(cancellationToken);
+        return upload with { SnapshotFile = cache?.ReadSnapshot(upload.SnapshotId) };
     }
 
     public async Task<Upload> UploadAsync(
@@ -146,7 +139,8 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     {
         foreach (var batch in snapshotIds.Chunk(MaxIdsPerCommand))
         {
-            await launcher.RunAsync(Transfer(["forget", "--quiet", "--", .. batch]), cancellationToken);
+            var command = Transfer(["forget", "--quiet", "--", .. batch]) with { Cache = cache };
+            await launcher.RunAsync(command, cancellationToken);
         }
     }
 
@@ -213,6 +207,52 @@ internal sealed class ResticRepository(ResticLauncher launcher, TimeProvider tim
     private static string PatternOf(string path) =>
         string.Concat(path.Select(c => c is '*' or '?' or '[' or '\\' ? $"\\{c}" : $"{c}"))
         + (path.EndsWith('/') ? "*" : "");
+
+    private async Task<SnapshotList> ListAsync(LastingCache? lasting, CancellationToken cancellationToken)
+    {
+        // Without a lock, a snapshot can be replaced between being listed and being read. So one is unreadable only
+        // if its file is there before and after an attempt to read it.
+        string[] before = [];
+        for (var attempt = 1; ; attempt++)
+        {
+            var command = Quick("snapshots", "--no-lock", "--json") with { Cache = lasting };
+            await using var process = await launcher.StartAsync(command, cancellationToken);
+            var output = await process.FinishAsync();
+            var list = ResticOutput.SnapshotsOf(output, isWhole: !process.Errors.HasSkippedSnapshots);
+            if (!process.Errors.HasSkippedSnapshots)
+            {
+                return list;
+            }
+
+            var files = await launcher.RunAsync(Quick("list", "snapshots", "--no-lock", "--quiet"), cancellationToken);
+            var skipped = files.Split('\n', StringSplitOptions.RemoveEmptyEntries).Except(list.Ids).ToArray();
+            if (attempt == MaxListAttempts || !skipped.Except(before).Any())
+            {
+                return list with { UnreadableIds = [.. skipped.Intersect(before).Order(StringComparer.Ordinal)] };
+            }
+
+            before = skipped;
+        }
+    }
+
+    // Unless it is told which key the password opens, restic downloads one after the other in every run.
+    private async Task NoteKeyAsync(CancellationToken cancellationToken)
+    {
+        if (cache is not { Exists: true, KeyId: "" })
+        {
+            return;
+        }
+
+        try
+        {
+            var command = Quick("key", "list", "--json") with { LockWait = TimeSpan.Zero };
+            cache.KeyId = ResticOutput.CurrentKeyOf(await launcher.RunAsync(command, cancellationToken));
+        }
+        catch (ResticException)
+        {
+            // It needs a lock, which a full target refuses. The next run tries again.
+        }
+    }
 
     private string[] BackupArguments(BackupSnapshot snapshot, string tags)
     {

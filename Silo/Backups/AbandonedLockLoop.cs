@@ -2,14 +2,14 @@ using Google.Protobuf.WellKnownTypes;
 using Microsoft.Extensions.Logging;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
+using SwarmOrleans.Restic;
 using SwarmOrleans.Silo.Loops;
 using SwarmOrleans.Store;
 
 namespace SwarmOrleans.Silo.OffsiteBackups;
 
 /// <summary>
-/// Removes the shared locks of DOWN nodes from under running backups (BAK-23). restic keeps another machine's lock for
-/// 30 minutes, and no snapshot can be completed beside it.
+/// Removes the locks of lost machines (BAK-23). restic honours another machine's lock for 30 minutes.
 /// </summary>
 internal sealed partial class AbandonedLockLoop(
     ISwarmStore store,
@@ -18,52 +18,97 @@ internal sealed partial class AbandonedLockLoop(
     TimeProvider time,
     ILogger<AbandonedLockLoop> logger) : ILeaderLoop
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(20);
 
     private readonly ILogger _logger = logger;
 
     public async Task RunAsync(long term, CancellationToken cancellationToken)
     {
+        var lost = new LostMachines();
+
+        // Each read of the target may be billed, so a repository is cleared once for each loss.
+        var dueAt = new Dictionary<string, DateTimeOffset>();
         while (true)
         {
-            await time.DelayAsync(Interval, cancellationToken);
             var view = store.Current;
-            if (OffsiteBackupLoop.TargetIn(view) is not { } target || AbandonedLocks.DownHosts(view).Count == 0)
+            var version = lost.Version;
+            var target = OffsiteBackupLoop.TargetIn(view);
+            if (target is not null)
             {
-                continue;
+                lost.Observe(view, time.GetUtcNow());
             }
 
-            foreach (var name in AbandonedLocks.BusyRepositories(view))
+            if (lost.Version != version)
             {
-                await ClearAsync(target, name, cancellationToken);
+                dueAt.Clear();
             }
+
+            if (target is not null && !lost.IsEmpty)
+            {
+                var names = WaitingRepositories(view, target, time.GetUtcNow());
+                foreach (var name in names.Where(name => dueAt.GetValueOrDefault(name) <= time.GetUtcNow()))
+                {
+                    var isClear = await ClearAsync(target, name, lost, cancellationToken);
+                    dueAt[name] = isClear ? DateTimeOffset.MaxValue : time.GetUtcNow() + RetryInterval;
+                }
+            }
+
+            await time.DelayAsync(Interval, cancellationToken);
         }
     }
 
-    // restic removes either all locks or the stale ones. A backup that waits for its completion holds none.
-    private async Task ClearAsync(BackupTarget target, string name, CancellationToken cancellationToken)
+    // The work that a machine was doing when it was lost is running again, has failed, or is that of a stream.
+    private static List<string> WaitingRepositories(StoreView view, BackupTarget target, DateTimeOffset now)
+    {
+        var units = BaseBackups.WithAllUnits(view)
+            .Where(unit => view.Find<BackupRecord>(unit.Id) is { } record && Waits(unit, record));
+        return [.. units.Select(unit => unit.Repository).Distinct()];
+
+        bool Waits(BackupUnit unit, BackupRecord record) => unit.Mode == BackupMode.Base
+            || record.IsRunning
+            || record.Error.Length > 0
+            || BackupHealth.IsCheckPending(view, record, target.Settings, now);
+    }
+
+    // Returns whether the repository has no abandoned lock.
+    private async Task<bool> ClearAsync(
+        BackupTarget target, string name, LostMachines lost, CancellationToken cancellationToken)
     {
         try
         {
-            var repository = repositories.Open(target, name);
-            var locks = await repository.ListLocksAsync(cancellationToken);
-            if (AbandonedLocks.AreAll(locks, store.Current))
+            var locks = repositories.Open(target, name).Locks;
+            var listed = await locks.ListAsync(cancellationToken);
+
+            // A later leader may have begun a prune, which only a read through the quorum shows.
+            var health = BackupHealth.Of(await store.ReadAsync(cancellationToken), name);
+            var abandoned = listed.Where(held => lost.IsAbandoned(held, health)).ToList();
+            if (abandoned.Count == 0)
             {
-                // The time is stored first, so that no leader prunes under an upload that has lost its lock.
-                var now = time.GetUtcNow().ToTimestamp();
-                await writes.UpdateAsync(target, name, record => record.Health.UnlockedAt = now, cancellationToken);
-                await repository.RemoveAllLocksAsync(cancellationToken);
-                LogRemoved(string.Join(", ", locks.Select(held => held.Hostname).Distinct()), name);
+                return true;
             }
+
+            // The time is stored first, so that no leader prunes under an upload that has lost its lock.
+            var now = time.GetUtcNow().ToTimestamp();
+            await writes.UpdateAsync(target, name, record => record.Health.UnlockedAt = now, cancellationToken);
+            await locks.RemoveAsync(abandoned, cancellationToken);
+            var removed = abandoned.Except(await locks.ListAsync(cancellationToken)).ToList();
+            if (removed.Count > 0)
+            {
+                LogRemoved(string.Join(", ", removed.Select(held => held.MachineName).Distinct()), name);
+            }
+
+            return removed.Count == abandoned.Distinct().Count();
         }
         catch (Exception e) when (BackupOutcome.IsExpected(e))
         {
-            // A lock can vanish while it is read. The backup reports a target that keeps failing.
+            // The backup reports a target that keeps failing.
             LogFailed(name, e.Message);
+            return e is ResticException { Error: ResticError.NoRepository };
         }
     }
 
-    [LoggerMessage(5611, LogLevel.Information, "removed the locks of DOWN node {Nodes} from repository {Repository}")]
+    [LoggerMessage(5611, LogLevel.Information, "removed the locks of lost node {Nodes} from repository {Repository}")]
     private partial void LogRemoved(string nodes, string repository);
 
     [LoggerMessage(5612, LogLevel.Debug, "cannot check the locks of repository {Repository}: {Reason}")]

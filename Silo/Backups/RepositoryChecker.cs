@@ -118,7 +118,7 @@ internal sealed class RepositoryChecker(
         await writes.UpdateAsync(target, name, record => record.Health.WasInUse = isInUse, cancellationToken);
         if (isWhole && !isInUse)
         {
-            await repository.PruneAsync(cancellationToken);
+            await repositories.PruneAsync(target, name, cancellationToken);
         }
 
         void Record(BackupRecord record)
@@ -181,7 +181,7 @@ internal sealed class RepositoryChecker(
             }
 
             await writes.UpdateAsync(target, name, BeginRepair, cancellationToken);
-            await repository.RepairAsync(cancellationToken);
+            await repositories.RepairAsync(target, name, cancellationToken);
             damaged = await repository.FindDamagedAsync([.. list.Ids], cancellationToken);
         }
 

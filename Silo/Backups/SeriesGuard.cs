@@ -29,7 +29,7 @@ internal sealed class SeriesGuard(ISwarmStore store, TargetRepositories reposito
     {
         try
         {
-            await ReadAndMarkAsync(target, cancellationToken);
+            await ReadAndMarkAsync(target, isCached: false, cancellationToken);
         }
         catch (Exception e) when (BackupOutcome.IsExpected(e))
         {
@@ -38,11 +38,15 @@ internal sealed class SeriesGuard(ISwarmStore store, TargetRepositories reposito
     }
 
     /// <exception cref="UseCaseException">Another swarm has taken over the target.</exception>
-    public async Task RequireOwnershipAsync(BackupTarget target, CancellationToken cancellationToken)
+    public Task RequireOwnershipAsync(BackupTarget target, CancellationToken cancellationToken) =>
+        RequireOwnershipAsync(target, isCached: false, cancellationToken);
+
+    /// <exception cref="UseCaseException">Another swarm has taken over the target.</exception>
+    public async Task RequireOwnershipAsync(BackupTarget target, bool isCached, CancellationToken cancellationToken)
     {
         try
         {
-            await ReadAndMarkAsync(target, cancellationToken);
+            await ReadAndMarkAsync(target, isCached, cancellationToken);
         }
         catch (ResticException e) when (e.Error != ResticError.Unreachable)
         {
@@ -55,9 +59,11 @@ internal sealed class SeriesGuard(ISwarmStore store, TargetRepositories reposito
         }
     }
 
-    private async Task ReadAndMarkAsync(BackupTarget target, CancellationToken cancellationToken)
+    private async Task ReadAndMarkAsync(BackupTarget target, bool isCached, CancellationToken cancellationToken)
     {
-        var list = await repositories.ReadAsync(target, BackupNames.State, cancellationToken);
+        var list = isCached
+            ? await repositories.ReadCachedAsync(target, BackupNames.State, cancellationToken)
+            : await repositories.ReadAsync(target, BackupNames.State, cancellationToken);
         var own = BackupHealth.OwnSeries(store.Current);
         var successor = list.Series.FirstOrDefault(series => series > own);
         await writes.UpdateAsync(target, BackupNames.State, Record, cancellationToken);

@@ -20,25 +20,38 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
     public IRepository Open(BackupTarget target, string name) =>
         repositories.Open(target.Access, name, target.Password);
 
+    /// <summary>The same with this manager's cache, which hides corrupt files.</summary>
+    public IRepository OpenCached(BackupTarget target, string name) => Open(target, name).WithCache("leader");
+
     /// <summary>The complete snapshots; none if the target has no such repository.</summary>
     public async Task<IReadOnlyList<BackupSnapshot>> ListAsync(
         BackupTarget target, string name, CancellationToken cancellationToken) =>
         (await ReadAsync(target, name, cancellationToken)).Complete;
 
     /// <summary>All snapshots, of which the foreign, the damaged and the doubtful ones are marked.</summary>
-    public async Task<SnapshotList> ReadAsync(BackupTarget target, string name, CancellationToken cancellationToken)
+    public Task<SnapshotList> ReadAsync(BackupTarget target, string name, CancellationToken cancellationToken) =>
+        ReadAsync(Open(target, name), target, name, cancellationToken);
+
+    /// <summary>The same from the cache. Only the last check or backup knows which snapshots are unreadable.</summary>
+    public async Task<SnapshotList> ReadCachedAsync(
+        BackupTarget target, string name, CancellationToken cancellationToken)
     {
-        try
+        var list = await ReadAsync(OpenCached(target, name), target, name, cancellationToken);
+        var unreadable = BackupHealth.Of(store.Current, name).UnreadableIds;
+        return list with
         {
-            var list = await Open(target, name).ListAsync(cancellationToken);
-            return Marked(list, store.Current, name);
-        }
-        catch (ResticException e) when (e.Error == ResticError.NoRepository)
-        {
-            await RequireTargetAsync(target, cancellationToken);
-            return new SnapshotList([], []);
-        }
+            Complete = [.. list.Complete.Where(snapshot => !unreadable.Contains(snapshot.Id))],
+            UnreadableIds = [.. list.UnreadableIds.Union(unreadable)],
+        };
     }
+
+    /// <summary>Frees the space that no snapshot uses.</summary>
+    public Task PruneAsync(BackupTarget target, string name, CancellationToken cancellationToken) =>
+        DeleteDataAsync(target, name, Open(target, name).PruneAsync, cancellationToken);
+
+    /// <summary>Takes damaged data out of the index.</summary>
+    public Task RepairAsync(BackupTarget target, string name, CancellationToken cancellationToken) =>
+        DeleteDataAsync(target, name, Open(target, name).RepairAsync, cancellationToken);
 
     /// <summary>Creates the repository of the state, or checks that the one that is there is this cluster's.</summary>
     /// <returns>Whether it was there.</returns>
@@ -105,7 +118,7 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
     {
         try
         {
-            await repositories.Open(target.Access, name, password).UnlockAsync(cancellationToken);
+            await repositories.Open(target.Access, name, password).Locks.RemoveAsync([], cancellationToken);
             return true;
         }
         catch (ResticException e) when (e.Error == ResticError.NoRepository)
@@ -116,7 +129,7 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
         catch (ResticException e) when (e.Error == ResticError.WrongPassword && password != target.Password)
         {
             // An earlier attempt has ended between the creation and the key.
-            await Open(target, name).UnlockAsync(cancellationToken);
+            await Open(target, name).Locks.RemoveAsync([], cancellationToken);
         }
 
         if (password != target.Password)
@@ -140,6 +153,44 @@ internal sealed class TargetRepositories(IRepositories repositories, ISwarmStore
             IsDamaged = snapshot.IsDamaged || damaged.Any(id => id == snapshot.Id || id == snapshot.Contents?.FilesId),
         });
         return list with { Complete = [.. marked] };
+    }
+
+    private async Task<SnapshotList> ReadAsync(
+        IRepository repository, BackupTarget target, string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var list = await repository.ListAsync(cancellationToken);
+            return Marked(list, store.Current, name);
+        }
+        catch (ResticException e) when (e.Error == ResticError.NoRepository)
+        {
+            await RequireTargetAsync(target, cancellationToken);
+            return new SnapshotList([], []);
+        }
+    }
+
+    // It is stored first, so that the next leader does not remove the lock of a restic that deletes data (BAK-23).
+    private async Task DeleteDataAsync(
+        BackupTarget target, string name, Func<CancellationToken, Task> delete, CancellationToken cancellationToken)
+    {
+        var writes = new BackupWrites(store);
+        await writes.UpdateAsync(target, name, record => record.Health.OpenPrunes++, cancellationToken);
+        try
+        {
+            await delete(cancellationToken);
+        }
+        catch (ResticException)
+        {
+            await writes.UpdateAsync(target, name, CloseOwn, cancellationToken);
+            throw;
+        }
+
+        // It has had the exclusive lock, so no earlier prune still holds one.
+        await writes.UpdateAsync(target, name, record => record.Health.OpenPrunes = 0, cancellationToken);
+
+        static void CloseOwn(BackupRecord record) =>
+            record.Health.OpenPrunes = Math.Max(record.Health.OpenPrunes, 1) - 1;
     }
 
     // Only "backup enable" begins a target. Otherwise a disk that is not mounted would get backups at its mount point.

@@ -188,7 +188,8 @@ internal sealed class WalAgent(
         {
             using var files = await spools.DirectoryAsync(id, cancellationToken);
             var snapshot = new BackupSnapshot(command.Item.Snapshot) { Wal = span };
-            await RepositoryOf(command).UploadAsync(files.KeptPath, snapshot, isLive: false, [], cancellationToken);
+            reply.SnapshotFile = await SpoolUpload.RunAsync(
+                RepositoryOf(command), files.KeptPath, snapshot, cancellationToken);
         }
 
         return reply;

@@ -3,6 +3,7 @@ using SwarmOrleans.Contracts;
 using SwarmOrleans.Control.Backups;
 using SwarmOrleans.Control.Calls;
 using SwarmOrleans.Control.Objects;
+using SwarmOrleans.Restic;
 using SwarmOrleans.Store;
 using Verb = SwarmOrleans.Contracts.WalCommand.Types.Verb;
 
@@ -28,7 +29,6 @@ internal sealed class WalArchive(
 
             if (row.View.Find<BackupTarget>(BackupTarget.RowId) is { } target)
             {
-                await series.RequireOwnershipAsync(target, cancellationToken);
                 await repositories.Turns.RunAsync(
                     row.Value.Repository(),
                     () => ArchiveAsync(row, target, errors, cancellationToken),
@@ -51,7 +51,9 @@ internal sealed class WalArchive(
     {
         var command = WalCommands.Spool(store.Current, chain, Verb.Upload);
         await AddAccessAsync(command, target, stream, cancellationToken);
-        return await agents.RunAsync(chain.NodeId, command, cancellationToken);
+        var spool = await agents.RunAsync(chain.NodeId, command, cancellationToken);
+        repositories.OpenCached(target, stream.Repository()).AddToCache(spool.SnapshotFile.Memory);
+        return spool;
     }
 
     public async Task AddAccessAsync(
@@ -71,6 +73,9 @@ internal sealed class WalArchive(
             },
         };
     }
+
+    private static WalCatalog CatalogOf(WalStream stream, SnapshotList list) =>
+        new(list.Complete.Where(snapshot => snapshot.Owner == stream.Owner));
 
     private static List<WalChain> ReachableOf(WalRow row) =>
         [.. row.Value.Chains.Where(chain => row.View.IsConnected(chain.NodeId))];
@@ -93,7 +98,14 @@ internal sealed class WalArchive(
         var stream = row.Value;
         var lastBase = WalFacts.RecordOf(row.View, stream)?.LastGood?.Snapshot;
         var uploads = new List<(WalChain Chain, WalReply Spool)>();
-        var witness = await ReadAsync(target, stream, cancellationToken);
+        var list = await repositories.ReadCachedAsync(target, stream.Repository(), cancellationToken);
+        var witness = CatalogOf(stream, list);
+        var isRoutine = WalRounds.IsRoutine(row.View, stream, witness, list.Series, time.GetUtcNow());
+        if (!isRoutine)
+        {
+            await series.RequireOwnershipAsync(target, isCached: true, cancellationToken);
+        }
+
         foreach (var listed in ReachableOf(row).Where(chain => !chain.IsAbandoned))
         {
             await NotingAsync(errors, $"{row.View.NodeName(listed.NodeId)}: ", async () =>
@@ -120,8 +132,14 @@ internal sealed class WalArchive(
             });
         }
 
+        if (isRoutine && uploads is [var only] && WalRounds.After(witness, only.Chain, only.Spool) is { } expected)
+        {
+            await NoteAsync(expected);
+            return;
+        }
+
         var catalog = uploads.Count == 0 ? witness : await ReadAsync(target, stream, cancellationToken);
-        var expired = WalUploads.Expired(row.View, row.Value, catalog, time.GetUtcNow());
+        var expired = isRoutine ? [] : WalUploads.Expired(row.View, row.Value, catalog, time.GetUtcNow());
         var isLast = expired.Count == catalog.Snapshots.Count && expired.Count > 0;
         catalog.Snapshots.RemoveAll(expired.Contains);
 
@@ -129,10 +147,10 @@ internal sealed class WalArchive(
         if (isLast)
         {
             await ForgetAsync(target, stream, expired, cancellationToken);
-            await repositories.Open(target, stream.Repository()).PruneAsync(cancellationToken);
+            await repositories.PruneAsync(target, stream.Repository(), cancellationToken);
         }
 
-        await row.ChangeAsync(Note, cancellationToken);
+        await NoteAsync(catalog);
         foreach (var (chain, spool) in uploads)
         {
             await NotingAsync(errors, "", () => ShrinkAsync(row, chain, spool, catalog, cancellationToken));
@@ -140,20 +158,20 @@ internal sealed class WalArchive(
 
         await ForgetAsync(target, stream, isLast ? [] : expired, cancellationToken);
 
-        void Note(WalStream next)
+        Task NoteAsync(WalCatalog known) => row.ChangeAsync(next => Note(next, known), cancellationToken);
+
+        void Note(WalStream next, WalCatalog known)
         {
             if (row.View.Find<BackupTarget>(BackupTarget.RowId)?.Access.Url == target.Access.Url)
             {
-                WalUploads.Note(next, catalog, lastBase, uploads.Select(upload => upload.Spool), time.GetUtcNow());
+                WalUploads.Note(next, known, lastBase, uploads.Select(upload => upload.Spool), time.GetUtcNow());
             }
         }
     }
 
-    private async Task<WalCatalog> ReadAsync(BackupTarget target, WalStream stream, CancellationToken cancellationToken)
-    {
-        var snapshots = await repositories.ListAsync(target, stream.Repository(), cancellationToken);
-        return new WalCatalog(snapshots.Where(snapshot => snapshot.Owner == stream.Owner));
-    }
+    private async Task<WalCatalog> ReadAsync(
+        BackupTarget target, WalStream stream, CancellationToken cancellationToken) =>
+        CatalogOf(stream, await repositories.ReadCachedAsync(target, stream.Repository(), cancellationToken));
 
     // Returns the chain as it is stored after its spool has been compared with the target.
     private async Task<WalChain> CompareAsync(
@@ -174,7 +192,7 @@ internal sealed class WalArchive(
     {
         var files = expired.Select(snapshot => snapshot.Contents?.FilesId ?? "").Where(id => id.Length > 0);
         List<string> ids = [.. expired.Select(snapshot => snapshot.Id), .. files];
-        await repositories.Open(target, stream.Repository()).ForgetAsync(ids, cancellationToken);
+        await repositories.OpenCached(target, stream.Repository()).ForgetAsync(ids, cancellationToken);
     }
 
     private async Task ShrinkAsync(
@@ -193,9 +211,9 @@ internal sealed class WalArchive(
         }
 
         var trim = WalCommands.Spool(row.View, chain, Verb.Trim);
-        trim.Position = spool.Span?.Until is null ? 0 : WalUploads.KeptFrom(catalog, spool);
-        if (trim.Position >= spool.Span?.Start + spool.Span?.Server.SegmentBytes)
+        if (WalRounds.TrimOf(catalog, spool) is { } position)
         {
+            trim.Position = position;
             var trimmed = await agents.RunAsync(chain.NodeId, trim, cancellationToken);
             await row.ChangeAsync(next => WalChains.Note(next, trimmed), cancellationToken);
         }

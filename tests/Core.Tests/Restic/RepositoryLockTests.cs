@@ -12,23 +12,21 @@ public sealed class RepositoryLockTests
         var output =
             $$"""{"time":"1970-01-01T00:00:00Z","exclusive":{{exclusive}},"hostname":"{{hostname}}","pid":7}""";
 
-        var expected = new RepositoryLock("m1", isExclusive) { ProcessId = 7, Time = DateTimeOffset.UnixEpoch };
+        var expected = new RepositoryLock(hostname, isExclusive) { ProcessId = 7, Time = DateTimeOffset.UnixEpoch };
         Assert.Equal(expected, ResticOutput.LockOf(output));
+        Assert.Equal("m1", expected.MachineName);
     }
 
-    [Theory]
-    [InlineData(true, 0, true)]
-    [InlineData(false, 29, false)]
-    [InlineData(false, 31, true)]
-    public void Lock_IsStale_OnceItHasExpired_OrItsProcessIsNoRestic(bool isOfThisMachine, int minutes, bool isStale)
+    [Fact]
+    public void DeadLock_WaitsForALiveOneOfItsHost_UnlessItHasExpired()
     {
-        var held = new RepositoryLock(isOfThisMachine ? Environment.MachineName : "elsewhere", IsExclusive: true)
-        {
-            ProcessId = Environment.ProcessId,
-            Time = DateTimeOffset.UnixEpoch,
-        };
+        var now = DateTimeOffset.UnixEpoch.AddHours(1);
+        RepositoryLock[] live = [Lock("m1", minutes: 1)];
 
-        Assert.Equal(isStale, ResticLocks.IsStale(held, held.Time.AddMinutes(minutes)));
+        Assert.Equal(["m2"], ResticLocks.HostnamesFor([Lock("m1", 29), Lock("m2", 29), Lock("m2", 1)], live, now));
+        Assert.Equal(["swarmd.invalid"], ResticLocks.HostnamesFor([Lock("m1", 31)], live, now));
+
+        RepositoryLock Lock(string hostname, int minutes) => new(hostname, false) { Time = now.AddMinutes(-minutes) };
     }
 
     [Theory]

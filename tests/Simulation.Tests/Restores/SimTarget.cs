@@ -56,24 +56,31 @@ internal sealed class SimTarget(SimWorld world) : IRepositories, IClusterUploads
 
     private string NewId() => world.Ids.NewId();
 
-    private sealed class Repository(SimTarget target) : IRepository
+    private sealed class Repository(SimTarget target) : IRepository, IRepositoryLocks
     {
         private readonly List<BackupSnapshot> _complete = [];
         private readonly List<BackupSnapshot> _incomplete = [];
 
         public List<BackupSnapshot> Complete => _complete;
 
+        public IRepositoryLocks Locks => this;
+
         public Task CreateAsync(CancellationToken cancellationToken) => target.ReachAsync(cancellationToken);
 
         public Task AddKeyAsync(string password, CancellationToken cancellationToken) =>
             target.ReachAsync(cancellationToken);
 
-        public Task UnlockAsync(CancellationToken cancellationToken) => target.ReachAsync(cancellationToken);
+        public IRepository WithCache(string user) => this;
 
-        public Task<IReadOnlyList<RepositoryLock>> ListLocksAsync(CancellationToken cancellationToken) =>
+        public void AddToCache(ReadOnlyMemory<byte> snapshotFile)
+        {
+        }
+
+        Task<IReadOnlyList<RepositoryLock>> IRepositoryLocks.ListAsync(CancellationToken cancellationToken) =>
             Task.FromResult<IReadOnlyList<RepositoryLock>>([]);
 
-        public Task RemoveAllLocksAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+        public Task RemoveAsync(IReadOnlyCollection<RepositoryLock> abandoned, CancellationToken cancellationToken) =>
+            target.ReachAsync(cancellationToken);
 
         public Task PruneAsync(CancellationToken cancellationToken) => target.ReachAsync(cancellationToken);
 

@@ -9,7 +9,7 @@ namespace SwarmOrleans.Control.Backups;
 public static class WalUploads
 {
     private const int MaxRanges = 100;
-    private const int ExpiryBatch = 12;
+    private const int ExpiryBatch = 24;
     private const long MinCrowdedBytes = 48 << 20;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(5);

@@ -113,6 +113,34 @@ public sealed class ContinuousBackupTests : BackupWorldTest
         Assert.Single(WalUploads.Expired(View, stream, catalog, Now.AddMinutes(31)));
     }
 
+    [Theory]
+    [InlineData("its series appears")]
+    [InlineData("the last upload is missing")]
+    public async Task SuccessorInTheState_EndsTheUploads_AtTheFirstRoundThatIsNotRoutine(string cause)
+    {
+        await StartAsync(" --continuous");
+        await PassAsync(70);
+        var wal = World.At("/target/wal/volumes/db");
+        World.At("/target/state").Marks.Add(Now.ToUnixTimeSeconds());
+        await PassAsync(300);
+        Assert.Empty(View.All<WalStream>().Single().ArchiveError);
+
+        if (cause == "its series appears")
+        {
+            wal.Marks.Add(Now.ToUnixTimeSeconds());
+        }
+        else
+        {
+            await wal.ForgetAsync([wal.Snapshots[^1].Id], Stop);
+        }
+
+        var count = wal.Count;
+        await PassAsync(300);
+
+        Assert.Contains("belongs to a swarm that was recovered", View.All<WalStream>().Single().ArchiveError);
+        Assert.Equal(count, wal.Count);
+    }
+
     private async Task<string> PageAsync()
     {
         await using var services = new ServiceCollection().BuildServiceProvider();

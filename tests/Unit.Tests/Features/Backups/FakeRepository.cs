@@ -4,7 +4,7 @@ using SwarmOrleans.Restic;
 namespace SwarmOrleans.Tests.Unit.Remedies;
 
 /// <summary>Each snapshot is one blob. As in restic, a blob that the index lists is not uploaded again.</summary>
-internal sealed class FakeRepository : IRepository
+internal sealed class FakeRepository : IRepository, IRepositoryLocks
 {
     private readonly List<(BackupSnapshot Snapshot, string Blob)> _snapshots = [];
     private readonly HashSet<string> _index = [];
@@ -29,6 +29,13 @@ internal sealed class FakeRepository : IRepository
     public bool IsLocked { get; set; }
 
     public List<RepositoryLock> Locks { get; } = [];
+
+    public int LockListings { get; private set; }
+
+    /// <summary>What a prune does before it ends.</summary>
+    public Func<CancellationToken, Task> BeforePrune { get; set; } = _ => Task.CompletedTask;
+
+    IRepositoryLocks IRepository.Locks => this;
 
     public List<BackupSnapshot> Snapshots => _snapshots.ConvertAll(entry => entry.Snapshot);
 
@@ -90,18 +97,26 @@ internal sealed class FakeRepository : IRepository
     public Task ForgetAsync(IReadOnlyList<string> snapshotIds, CancellationToken cancellationToken) =>
         Task.FromResult(_snapshots.RemoveAll(entry => snapshotIds.Contains(entry.Snapshot.Id)));
 
-    public Task PruneAsync(CancellationToken cancellationToken) => Task.FromResult(Prunes++);
-
-    public Task UnlockAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task<IReadOnlyList<RepositoryLock>> ListLocksAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<RepositoryLock>>([.. Locks]);
-
-    public Task RemoveAllLocksAsync(CancellationToken cancellationToken)
+    public async Task PruneAsync(CancellationToken cancellationToken)
     {
-        Locks.Clear();
-        return Task.CompletedTask;
+        await BeforePrune(cancellationToken);
+        Prunes++;
     }
+
+    public IRepository WithCache(string user) => this;
+
+    public void AddToCache(ReadOnlyMemory<byte> snapshotFile)
+    {
+    }
+
+    Task<IReadOnlyList<RepositoryLock>> IRepositoryLocks.ListAsync(CancellationToken cancellationToken)
+    {
+        LockListings++;
+        return Task.FromResult<IReadOnlyList<RepositoryLock>>([.. Locks]);
+    }
+
+    public Task RemoveAsync(IReadOnlyCollection<RepositoryLock> abandoned, CancellationToken cancellationToken) =>
+        Task.FromResult(Locks.RemoveAll(abandoned.Contains));
 
     public Task CompleteAsync(Upload upload, CancellationToken cancellationToken) => Task.CompletedTask;
 

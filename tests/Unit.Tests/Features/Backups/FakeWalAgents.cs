@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Silo.OffsiteBackups;
@@ -29,6 +30,7 @@ internal sealed class FakeWalAgents(BackupWorld world, TimeProvider time) : IWal
         {
             var id = command.ChainId;
             _spools[id] = new WalSpan { ChainId = id, End = Position, Until = now, Server = command.Server };
+            _spools[id].Digest = ByteString.CopyFromUtf8("digest");
         }
 
         var span = _spools.GetValueOrDefault(command.ChainId);
