@@ -40,7 +40,7 @@ public sealed class BackupAgent : IAsyncDisposable
         var bases = new BaseUploader(new ServerSessions(containers, time), time);
         var dumps = new DumpUploader(volumes, pausedCopy, _commands, bases);
         var redis = new RedisSaves(containers, time);
-        _uploader = new VolumeUploader(volumes, repositories, pausedCopy, dumps, redis, time);
+        _uploader = new VolumeUploader(volumes, repositories, containers, pausedCopy, dumps, redis, time);
         _downloader = new VolumeDownloader(volumes) { Tools = wal.Tools };
         _restores = new RestoreAgent(volumes, _downloader, _commands, repositories)
         {

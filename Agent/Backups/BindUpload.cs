@@ -21,13 +21,6 @@ internal static class BindUpload
             throw new BackupException($"a dump stands for a directory, and {item.Volume} is a file");
         }
 
-        if (item is { Snapshot.Mode: BackupMode.Live, Bind.IsReadOnly: false } && SqliteFiles.UsesWal(item.Volume))
-        {
-            throw new BackupException(
-                $"the mode live would leave out the WAL of the SQLite file {item.Volume}; "
-                + $"add \"{item.Volume}=pause\" to its service's label {BackupNames.ModeLabel}");
-        }
-
         if (item.Snapshot.Mode is BackupMode.Command or BackupMode.Base)
         {
             item.Snapshot.Ownership = DirectoryOwnership.Of(source.Status);

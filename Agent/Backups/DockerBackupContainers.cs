@@ -10,7 +10,8 @@ using SwarmOrleans.Contracts.Databases;
 namespace SwarmOrleans.Agent.Backups;
 
 /// <summary>Containers through the Engine API.</summary>
-internal sealed class DockerBackupContainers(DockerClient client, bool disablesExec) : IBackupContainers
+internal sealed class DockerBackupContainers(DockerClient client, BoundDatabases databases, bool disablesExec)
+    : IBackupContainers
 {
     private const string TaskLabel = "com.docker.swarm.task.id";
 
@@ -57,23 +58,39 @@ internal sealed class DockerBackupContainers(DockerClient client, bool disablesE
         }
     }
 
+    public Task RequireCommitsAsync(string source, CancellationToken cancellationToken) =>
+        databases.RequireCommitsAsync(source, startingTaskId: null, cancellationToken);
+
+    public async Task<string?> FindFileWithWalAsync(string source, CancellationToken cancellationToken)
+    {
+        var containers = await MountingContainers.ListAsync(client, source, cancellationToken);
+        foreach (var container in containers.Where(container => container.State is "running" or "paused"))
+        {
+            var journals = new ContainerJournals(client, container.ID, container.Mounts ?? []);
+            foreach (var mount in journals.Databases.Where(mount => DatabaseSpecs.IsWithin(mount.Source, source)))
+            {
+                if (await journals.HasOwnWalAsync(mount, cancellationToken))
+                {
+                    return mount.Source;
+                }
+            }
+        }
+
+        return null;
+    }
+
     public async Task<List<string>> AddJournalsAsync(
         string id, StagedVolume volume, CancellationToken cancellationToken)
     {
         var completed = new List<string>();
-        var container = await InspectAsync(id, cancellationToken);
-        foreach (var mount in container is null ? [] : BoundDatabases.Of(container))
+        var journals = new ContainerJournals(client, id, (await InspectAsync(id, cancellationToken))?.Mounts ?? []);
+        foreach (var mount in journals.Databases.Where(mount => DatabaseSpecs.IsWithin(mount.Source, volume.Name)))
         {
+            // A link in the copy must not lead out of it.
             var source = LocalMounts.Normalize(mount.Source);
-            if (!DatabaseSpecs.IsWithin(source, volume.Name))
-            {
-                continue;
-            }
-
-            // A link in the copy must not lead out of it, and a copied directory may have the journal already.
             var copy = VolumeFiles.RealPath(volume.Copy) + source[volume.Name.Length..];
-            var lacksJournal = VolumeFiles.RealPath(copy) == copy && !SqliteFiles.JournalsOf(copy).Any(Path.Exists);
-            if (lacksJournal && await BoundDatabases.CompleteCopyAsync(client, id, mount, copy, cancellationToken))
+            if (VolumeFiles.RealPath(copy) == copy
+                && await CopiedDatabases.CompleteAsync(journals, mount, copy, cancellationToken))
             {
                 completed.Add(source);
             }
@@ -82,8 +99,33 @@ internal sealed class DockerBackupContainers(DockerClient client, bool disablesE
         return completed;
     }
 
-    public Task<IReadOnlyList<string>> ProcessesAsync(string id, CancellationToken cancellationToken) =>
-        new DockerContainerPrograms(client, isLocal: true).ListProcessesAsync(id, cancellationToken);
+    public async Task<IReadOnlyList<WriterProcess>> ProcessesAsync(string id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var listed = await Errors.TranslateAsync(
+                () => client.Containers.ListProcessesAsync(id, new(), cancellationToken));
+            var pid = listed.Titles?.IndexOf("PID") ?? -1;
+            return
+            [
+                .. (listed.Processes ?? []).Select(columns =>
+                    new WriterProcess(columns[^1], pid < 0 ? null : WorkingDirectoryOf(columns[pid], id))),
+            ];
+        }
+        catch (TaskException e) when (e.InnerException is DockerApiException)
+        {
+            // It has exited meanwhile, or the engine's machine has no ps.
+            return [];
+        }
+    }
+
+    public async Task<bool> IsInAsync(string id, string path, string volume, CancellationToken cancellationToken)
+    {
+        var container = await new DockerContainerPrograms(client, isLocal: true).DescribeAsync(id, cancellationToken);
+        var root = LocalMounts.IsBind(volume) ? VolumeFiles.RealPath(volume) ?? volume : volume;
+        return container?.Locate(path) is { } files
+            && (files.Volume == volume || DatabaseSpecs.IsWithin(files.Path, root));
+    }
 
     public async Task<IExecChannel> ExecAsync(string taskId, ExecSpec spec, CancellationToken cancellationToken)
     {
@@ -99,6 +141,20 @@ internal sealed class DockerBackupContainers(DockerClient client, bool disablesE
 
     public async Task<ContainerInspectResponse?> InspectTaskAsync(string taskId, CancellationToken cancellationToken) =>
         await ContainerOfAsync(taskId, cancellationToken) is { } id ? await InspectAsync(id, cancellationToken) : null;
+
+    // For an agent with process IDs of its own, the number is that of another process, or of none.
+    private static string? WorkingDirectoryOf(string pid, string containerId)
+    {
+        try
+        {
+            var isOfContainer = File.ReadAllText($"/proc/{pid}/cgroup").Contains(containerId, StringComparison.Ordinal);
+            return isOfContainer ? new DirectoryInfo($"/proc/{pid}/cwd").LinkTarget : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
 
     private async Task<string?> ContainerOfAsync(string taskId, CancellationToken cancellationToken)
     {

@@ -15,12 +15,21 @@ internal interface IBackupContainers
     /// <summary>Succeeds too if the container is not paused, or is gone.</summary>
     Task UnpauseAsync(string id, CancellationToken cancellationToken);
 
+    /// <summary>Fails unless the SQLite files in a bind mount's source have the commits of ended containers.</summary>
+    Task RequireCommitsAsync(string source, CancellationToken cancellationToken);
+
+    /// <summary>A SQLite file in a bind mount's source whose WAL is in a running container; null for none.</summary>
+    Task<string?> FindFileWithWalAsync(string source, CancellationToken cancellationToken);
+
     /// <summary>Adds to a bind mount's copy what a paused container has in the journals of its SQLite files.</summary>
     /// <returns>The files that had one.</returns>
     Task<List<string>> AddJournalsAsync(string id, StagedVolume volume, CancellationToken cancellationToken);
 
-    /// <summary>The command lines of a container's processes; none if the engine cannot tell.</summary>
-    Task<IReadOnlyList<string>> ProcessesAsync(string id, CancellationToken cancellationToken);
+    /// <summary>A container's processes; none if the engine cannot tell.</summary>
+    Task<IReadOnlyList<WriterProcess>> ProcessesAsync(string id, CancellationToken cancellationToken);
+
+    /// <summary>Whether a path of a container is in a volume, or in a bind mount's source.</summary>
+    Task<bool> IsInAsync(string id, string path, string volume, CancellationToken cancellationToken);
 
     /// <summary>The running container of a task; null if it has none.</summary>
     Task<ContainerInspectResponse?> InspectTaskAsync(string taskId, CancellationToken cancellationToken);
@@ -31,3 +40,6 @@ internal interface IBackupContainers
 
 /// <summary>A container that may write to a volume. It is starting until its health check has a result.</summary>
 internal sealed record VolumeWriter(string Id, string Name, bool IsPaused, bool IsStarting, string? TaskId = null);
+
+/// <summary>A process of a container. Its working directory is null if this agent cannot see it.</summary>
+internal sealed record WriterProcess(string CommandLine, string? Directory = null);

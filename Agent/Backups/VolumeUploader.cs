@@ -1,3 +1,4 @@
+using SwarmOrleans.Agent.Abstractions;
 using SwarmOrleans.Agent.Volumes;
 using SwarmOrleans.Contracts;
 using SwarmOrleans.Restic;
@@ -8,6 +9,7 @@ namespace SwarmOrleans.Agent.Backups;
 internal sealed class VolumeUploader(
     VolumeAccess volumes,
     IRepositories repositories,
+    IBackupContainers containers,
     PausedCopy pausedCopy,
     DumpUploader dumps,
     RedisSaves redis,
@@ -57,6 +59,7 @@ internal sealed class VolumeUploader(
     {
         await ForEachAsync(job => FindSourceAsync(job, command.Mode, cancellationToken));
         await ForEachAsync(job => RequireSizeAsync(job, cancellationToken));
+        await ForEachAsync(job => RequireCommitsAsync(job, command.Mode, cancellationToken));
         if (command is { Mode: BackupMode.Pause or BackupMode.Live, IsProvisional: false })
         {
             await ForEachAsync(job => SaveKeysAsync(job, cancellationToken));
@@ -178,6 +181,31 @@ internal sealed class VolumeUploader(
         }
     }
 
+    private async Task RequireCommitsAsync(Job job, BackupMode mode, CancellationToken cancellationToken)
+    {
+        if (job.Item.Bind is not { IsReadOnly: false })
+        {
+            return;
+        }
+
+        try
+        {
+            await containers.RequireCommitsAsync(job.Volume, cancellationToken);
+        }
+        catch (TaskException e) when (e.InnerException is null)
+        {
+            // It is not the engine that fails, so a retry would only delay the error.
+            throw new BackupException(e.Message);
+        }
+
+        if (mode == BackupMode.Live && await containers.FindFileWithWalAsync(job.Volume, cancellationToken) is { } file)
+        {
+            throw new BackupException(
+                $"the mode live would leave out the WAL of the SQLite file {file}; "
+                + $"add \"{job.Volume}=pause\" to its service's label {BackupNames.ModeLabel}");
+        }
+    }
+
     private async Task SaveKeysAsync(Job job, CancellationToken cancellationToken)
     {
         var isSettings = job.Item.Bind is { IsReadOnly: true } || File.Exists(job.Source);
@@ -203,6 +231,7 @@ internal sealed class VolumeUploader(
         List<Job> jobs, StagedExchange exchange, Func<Task> copy, CancellationToken cancellationToken)
     {
         await exchange.ReportAsync(cancellationToken);
+        await Task.WhenAll(jobs.Select(job => RequireCommitsAsync(job, BackupMode.Stop, cancellationToken)));
         var begin = time.GetUtcNow();
         await Task.WhenAll(jobs.Select(job => RequireUnusedAsync(job, cancellationToken)));
         await copy();

@@ -135,23 +135,35 @@ internal sealed class PausedCopy(
 
         var begin = time.GetUtcNow();
         var pause = await pauser.RunAsync(paused, limit, FinalPassAsync, cancellationToken);
-
-        // A container may have come and gone during the pause.
-        foreach (var name in names)
-        {
-            if (await engine.WasMountedSinceAsync(name, begin, cancellationToken))
-            {
-                throw new BackupException($"a container mounted volume {name} during the copy", isTransient: true);
-            }
-        }
-
+        await RequireNoNewWriterAsync(names.Where(LocalMounts.IsBind), cancellationToken);
         return pause;
 
         async Task FinalPassAsync(CancellationToken stop)
         {
+            // A container may have ended since the backup began.
+            foreach (var name in names.Where(LocalMounts.IsBind))
+            {
+                await containers.RequireCommitsAsync(name, stop);
+            }
+
             begin = time.GetUtcNow();
             await PassAsync(volumes, isFinal: true, claim, stop);
+
+            // The engine mounts a container's volumes to read its journals, so they are checked before that.
+            await RequireNoNewWriterAsync(names.Where(name => !LocalMounts.IsBind(name)), stop);
             await AddJournalsAsync(volumes, stop);
+        }
+
+        // A container may have come and gone during the pause.
+        async Task RequireNoNewWriterAsync(IEnumerable<string> copied, CancellationToken stop)
+        {
+            foreach (var name in copied)
+            {
+                if (await engine.WasMountedSinceAsync(name, begin, stop))
+                {
+                    throw new BackupException($"a container mounted volume {name} during the copy", isTransient: true);
+                }
+            }
         }
     }
 

@@ -13,12 +13,12 @@ internal sealed partial class RedisSaves(IBackupContainers containers, TimeProvi
     /// <summary>The shell script that saves. Its arguments are those of the server.</summary>
     public static string Script => field ??= ReadScript();
 
-    /// <returns>Why a server that writes to the volume has not saved; null if all have, or there is none.</returns>
+    /// <returns>Why a server with its data in the volume has not saved; null if all have, or there is none.</returns>
     public async Task<string?> RunAsync(string volume, CancellationToken cancellationToken)
     {
         foreach (var writer in await containers.WritersAsync([volume], cancellationToken))
         {
-            if (!writer.IsPaused && await AskAsync(writer, cancellationToken) is { } cause)
+            if (!writer.IsPaused && await AskAsync(writer, volume, cancellationToken) is { } cause)
             {
                 return cause;
             }
@@ -33,7 +33,15 @@ internal sealed partial class RedisSaves(IBackupContainers containers, TimeProvi
         return reader.ReadToEnd().ReplaceLineEndings("\n");
     }
 
-    private async Task<string?> AskAsync(VolumeWriter writer, CancellationToken cancellationToken)
+    // A supervisor's command does not say where its servers listen, but their titles do.
+    private static string[] AddressFlagsOf(string title) => Address().Match(title).Groups switch
+    {
+        [_, { Success: true } socket, _] => ["--port", "0", "--unixsocket", socket.Value],
+        [_, _, { Success: true } port] => ["--port", port.Value],
+        _ => [],
+    };
+
+    private async Task<string?> AskAsync(VolumeWriter writer, string volume, CancellationToken cancellationToken)
     {
         if (writer.TaskId is null || await containers.InspectTaskAsync(writer.TaskId, cancellationToken) is not { } own)
         {
@@ -44,15 +52,23 @@ internal sealed partial class RedisSaves(IBackupContainers containers, TimeProvi
         var lines = new CommandLines(ServerCommands.VariablesOf(own.Config?.Env ?? []));
         var calls = lines.CallsOf([.. own.Config?.Entrypoint ?? [], .. own.Config?.Cmd ?? []]).ToList();
         var listed = await containers.ProcessesAsync(writer.Id, cancellationToken);
-        var processes = listed.Count > 0 ? listed : calls.ConvertAll(call => string.Join(' ', call));
-        if (!processes.Any(Server().IsMatch))
+        var processes = listed.Count > 0 ? listed : calls.ConvertAll(call => new WriterProcess(string.Join(' ', call)));
+        foreach (var (title, directory) in processes.Where(process => Server().IsMatch(process.CommandLine)).Distinct())
         {
-            return null;
+            // A server's working directory is that of its data. If it is unknown, the data may be in any mount.
+            if (directory is not null && !await containers.IsInAsync(writer.Id, directory, volume, cancellationToken))
+            {
+                continue;
+            }
+
+            var arguments = calls.SelectMany(call => call).Concat(AddressFlagsOf(title));
+            if (await SaveAsync(writer.TaskId, arguments, cancellationToken) is { } cause)
+            {
+                return cause;
+            }
         }
 
-        // An image such as GitLab's has a Redis among many programs, which its user cannot configure for a login.
-        var cause = await SaveAsync(writer.TaskId, calls.SelectMany(call => call), cancellationToken);
-        return processes.All(line => Server().IsMatch(line) || Companion().IsMatch(line)) ? cause : null;
+        return null;
     }
 
     private async Task<string?> SaveAsync(
@@ -82,6 +98,6 @@ internal sealed partial class RedisSaves(IBackupContainers containers, TimeProvi
     [GeneratedRegex(@"^(\S*/)?(redis|valkey)-server( (?!.*sentinel)|$)")]
     private static partial Regex Server();
 
-    [GeneratedRegex(@"^(\S*/)?((ba|da|a)?sh|grep|tini|dumb-init|docker-init|(redis|valkey)-\S+)( |$)")]
-    private static partial Regex Companion();
+    [GeneratedRegex(@"^\S+ (?:unixsocket:(\S+)|[^\s-]\S*:(\d+))(?: |$)")]
+    private static partial Regex Address();
 }

@@ -2,7 +2,7 @@
 # Has the Redis or Valkey server of this container save its keys, unless it logs every write or keeps no file.
 # The arguments are the server's own. It prints the cause of a failure.
 cli=$(command -v redis-cli || command -v valkey-cli) || { echo 'the image has no redis-cli'; exit 1; }
-port=${REDIS_PORT_NUMBER:-6379} socket='' flag='' given='' configured='' appends=''
+port=${REDIS_PORT_NUMBER:-6379} socket='' flag='' given='' configured='' appends='' saves=yes
 setting() {
   sed -n "s/^[[:space:]]*$1[[:space:]]\{1,\}[\"']\{0,1\}\([^\"']*\).*/\1/p" "$2" | tr -d '\r' | tail -n 1
 }
@@ -11,6 +11,7 @@ for word in "$@" ${REDIS_ARGS:-} ${REDIS_EXTRA_FLAGS:-} ${VALKEY_EXTRA_FLAGS:-};
   case $flag:$word in
     --requirepass:*) given=$word ;;
     --appendonly:*) appends=$word ;;
+    --save:*) saves=$word ;;
     --port:*) port=$word ;;
     --unixsocket:*) socket=$word ;;
     *:--requirepass\ *) given=${word#* } ;;
@@ -41,7 +42,7 @@ log_in() {
 }
 answer=$(ask ping)
 if ! log_in; then
-  [ "$appends" != yes ] || exit 0
+  [ "$appends" != yes ] && [ -n "$saves" ] || exit 0
   echo "redis-cli cannot log in on port $port: $answer; set REDISCLI_AUTH to the password, or use the backup mode stop"
   exit 1
 fi

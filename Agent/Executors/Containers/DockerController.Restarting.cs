@@ -41,7 +41,7 @@ internal sealed partial class DockerController : IRestartableContainer
     {
         try
         {
-            await BoundDatabases.KeepCommitsAsync(engine.Client, container, cancellationToken);
+            await engine.Databases.KeepCommitsAsync(task.Id, container, mayRestart: true, cancellationToken);
         }
         catch (TaskException)
         {
@@ -113,6 +113,10 @@ internal sealed partial class DockerController : IRestartableContainer
     {
         overlay?.Withdraw();
         await StopContainerAsync(timeout, cancellationToken);
+        if (BoundDatabases.WrittenPathsOf(task).Any() && await InspectAsync(cancellationToken) is { } stopped)
+        {
+            await TryKeepCommitsAsync(stopped, cancellationToken);
+        }
     }
 
     async Task IRestartableContainer.UnpauseAsync(CancellationToken cancellationToken)

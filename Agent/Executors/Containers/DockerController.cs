@@ -138,12 +138,13 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
     private async Task StartContainerAsync(CancellationToken cancellationToken)
     {
         await engine.ApiMounts.Attaching.WaitAsync(cancellationToken);
-        var cause = await SharedDatabases.FindRivalAsync(engine.Client, task, isOfOwnService: true, cancellationToken);
+        var cause = await JournalRisks.OfStartAsync(engine.Client, task, cancellationToken);
         if (cause is not null && await RequireAsync(cancellationToken) is { State.Status: "created" })
         {
             throw new TaskException(cause);
         }
 
+        await engine.Databases.RequireCommitsAsync(task, cancellationToken);
         await NetworksReadyAsync(cancellationToken);
         await _names.TakeAsync(cancellationToken);
         var id = await _names.ResolveAsync(cancellationToken);
@@ -211,10 +212,9 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
 
     private async Task KeepCommitsAsync(CancellationToken cancellationToken)
     {
-        var bindsFiles = _spec.Mounts.Any(mount => mount is { Type: Contracts.Mount.Types.Type.Bind, Readonly: false });
-        if (bindsFiles && await InspectAsync(cancellationToken) is { } container)
+        if (BoundDatabases.WrittenPathsOf(task).Any() && await InspectAsync(cancellationToken) is { } container)
         {
-            await BoundDatabases.KeepCommitsAsync(engine.Client, container, cancellationToken);
+            await engine.Databases.KeepCommitsAsync(task.Id, container, mayRestart: false, cancellationToken);
         }
     }
 
@@ -256,6 +256,7 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
         overlay?.Withdraw();
         await StopContainerAsync(_stopTimeout, cancellationToken);
         overlay?.Leave();
+        await KeepCommitsAsync(cancellationToken);
     }
 
     private async Task StopContainerAsync(TimeSpan? timeout, CancellationToken cancellationToken)
@@ -265,7 +266,6 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
         var grace = GraceOf(timeout);
         await EndAsync(() => _containers.StopContainerAsync(
             id, new ContainerStopParameters { WaitBeforeKillSeconds = (uint)Math.Max(0, grace.TotalSeconds) }, cancellationToken));
-        await KeepCommitsAsync(cancellationToken);
     }
 
     public void KeepVolumes() => _keepsVolumes = true;
@@ -312,7 +312,11 @@ internal sealed partial class DockerController(SwarmTask task, ITaskFiles files,
         return inspection;
     }
 
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    public ValueTask DisposeAsync()
+    {
+        engine.Databases.Forget(task);
+        return ValueTask.CompletedTask;
+    }
 
     private Task NetworksReadyAsync(CancellationToken cancellationToken) => overlay?.ReadyAsync(cancellationToken) ?? Task.CompletedTask;
 

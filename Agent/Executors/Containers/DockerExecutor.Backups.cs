@@ -18,7 +18,7 @@ public sealed partial class DockerExecutor
         TimeProvider time,
         ILogger logger)
     {
-        var containers = new DockerBackupContainers(_engine.Client, disablesExec);
+        var containers = new DockerBackupContainers(_engine.Client, _engine.Databases, disablesExec);
         _taskContainers = containers;
         var watchdogs = new WatchdogLauncher(DaemonLauncher.ProgramLine(), engineSocket, time);
         var journal = Path.Combine(workerDirectory, "paused-containers");

@@ -28,11 +28,9 @@ public sealed partial class DockerExecutor
             return null;
         }
 
-        var rival = await SharedDatabases.FindRivalAsync(
-            _engine.Client, task, isOfOwnService: false, cancellationToken);
-        if (rival is not null)
+        if (await JournalRisks.OfStopAsync(_engine.Client, task, cancellationToken) is { } risk)
         {
-            return new SuccessorRefusal(rival);
+            return new SuccessorRefusal(risk);
         }
 
         var programs = new DockerContainerPrograms(_engine.Client, _isLocal);

@@ -109,9 +109,14 @@ public sealed partial class DockerExecutor : IExecutor
             return new AttachableNetworkController(task, _engine, _engine.Networks, overlay);
         }
 
-        return task.Spec?.Container is null
-            ? throw new TaskException("the Docker executor runs container specs only")
-            : new DockerController(task, files, _engine, TaskOverlay.Join(task, Overlay));
+        if (task.Spec?.Container is null)
+        {
+            throw new TaskException("the Docker executor runs container specs only");
+        }
+
+        var controller = new DockerController(task, files, _engine, TaskOverlay.Join(task, Overlay));
+        _engine.Databases.Follow(task);
+        return controller;
     }
 
     /// <inheritdoc />

@@ -41,6 +41,8 @@ internal sealed class Engine(EngineConnection connection, ILogger logger) : IEng
 
     public ApiSocketMounts ApiMounts { get; } = new(connection.Client.Containers, logger);
 
+    public BoundDatabases Databases { get; } = new(connection.Client);
+
     public PausedContainers BackupPauses { get; } = new();
 
     public Backups.LoadingVolumes LoadingVolumes { get; } = new();
@@ -89,6 +91,7 @@ internal sealed class Engine(EngineConnection connection, ILogger logger) : IEng
         connection.Dispose();
         Starts.Dispose();
         Seeder.Dispose();
+        Databases.Dispose();
         Networks.Dispose();
     }
 }

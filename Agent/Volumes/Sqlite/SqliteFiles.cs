@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Microsoft.Data.Sqlite;
 using SwarmOrleans.Agent.Linux;
 using SwarmOrleans.Contracts;
@@ -7,54 +8,68 @@ namespace SwarmOrleans.Agent.Volumes;
 /// <summary>Applies a journal to a SQLite file, with SQLite's own recovery.</summary>
 internal static class SqliteFiles
 {
-    private const int DiskError = 10;
-    private const int DiskFull = 13;
+    private const int Corrupt = 11;
+    private const int NotADatabase = 26;
     private const int VersionOffset = 18;
     private const int WalVersion = 2;
+    private const int MinPageSize = 512;
+    private const int WalHeaderLength = 32;
+    private const int WalPageSizeOffset = 8;
+
+    // Where SQLite's connections lock a database, and the index of its WAL.
+    private const long DatabaseLocks = 1 << 30;
+    private const int DatabaseLocksLength = 512;
+    private const long IndexLock = 128;
 
     private static ReadOnlySpan<byte> Header => "SQLite format 3\0"u8;
 
+    private static ReadOnlySpan<byte> WalHeader => [0x37, 0x7f, 0x06];
+
+    private static ReadOnlySpan<byte> RollbackHeader => [0xd9, 0xd5, 0x05, 0xf9, 0x20, 0xa1, 0x63, 0xd7];
+
+    public static string WalOf(string database) => $"{database}-wal";
+
     /// <summary>The paths of a database's WAL and of its rollback journal.</summary>
-    public static string[] JournalsOf(string database) => [$"{database}-wal", $"{database}-journal"];
+    public static string[] JournalsOf(string database) => [WalOf(database), $"{database}-journal"];
 
-    /// <summary>False too if the path cannot be read.</summary>
-    public static bool Is(string path) => VersionOf(path) > 0;
-
-    /// <summary>Whether it is a database in WAL mode.</summary>
-    public static bool UsesWal(string path) => VersionOf(path) == WalVersion;
-
-    // The file format's write version; 0 for any other file.
-    private static int VersionOf(string path)
+    /// <summary>Whether it has SQLite's header or, like an encrypted or damaged database, only whole pages.</summary>
+    public static bool MayBe(string path)
     {
-        try
-        {
-            if (!File.Exists(path) || VolumeFiles.RealPath(path) is not { } real)
-            {
-                return 0;
-            }
-
-            // Opening a pipe or a device could block, or have effects.
-            using var parent = Entry.OpenRoot(Path.GetDirectoryName(real)!);
-            using var entry = parent.Find(Entry.NameOf(Path.GetFileName(real)));
-            using var file = entry is { Status.Kind: FileKind.Regular } ? entry.OpenContent() : null;
-            Span<byte> start = stackalloc byte[VersionOffset + 1];
-            var isRead = file is not null && RandomAccess.Read(file, start, 0) == start.Length;
-            return isRead && start.StartsWith(Header) ? start[VersionOffset] : 0;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return 0;
-        }
+        var (start, length) = ReadStart(path);
+        return start.StartsWith(Header) || (length > 0 && length % MinPageSize == 0);
     }
 
-    /// <summary>Creates a journal whole or not at all, and replaces no file.</summary>
-    public static async Task WriteJournalAsync(string path, Stream content, CancellationToken cancellationToken)
+    /// <summary>Whether it is a database in WAL mode; null if it lacks the header that would tell.</summary>
+    public static bool? UsesWal(string path)
     {
-        var partial = $"{path}.swarmorleans";
+        var start = ReadStart(path).Start;
+        return start.StartsWith(Header) ? start[VersionOffset] == WalVersion : null;
+    }
+
+    /// <summary>Whether it is a journal with pages. Encryption leaves its header readable.</summary>
+    public static bool IsJournal(string path)
+    {
+        var (start, length) = ReadStart(path);
+        return length > WalHeaderLength && (start.StartsWith(WalHeader) || start.StartsWith(RollbackHeader));
+    }
+
+    /// <summary>Whether another process is in a transaction, or has the database open in WAL mode.</summary>
+    public static bool IsInUse(string database) => IsLocked(database, DatabaseLocks, DatabaseLocksLength);
+
+    /// <summary>Whether another process uses the WAL at this path, and not one in a container's layer.</summary>
+    public static bool IsWalInUse(string database) => IsLocked($"{database}-shm", IndexLock, 1);
+
+    /// <summary>Creates a journal whole or not at all, and replaces no file.</summary>
+    /// <returns>False if the content is no journal with pages; nothing is created then.</returns>
+    public static async Task<bool> WriteJournalAsync(
+        string path, Stream content, DateTimeOffset? writtenAt, CancellationToken cancellationToken)
+    {
+        var partial = Path.Join(Path.GetDirectoryName(path), $".{Path.GetFileName(path)}.partial");
         var options = new FileStreamOptions
         {
             Mode = FileMode.CreateNew,
             Access = FileAccess.Write,
+            BufferSize = 0,
             UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
         };
         try
@@ -63,11 +78,22 @@ internal static class SqliteFiles
             await using (var file = new FileStream(partial, options))
             {
                 await content.CopyToAsync(file, cancellationToken);
+                if (writtenAt is { } time)
+                {
+                    File.SetLastWriteTimeUtc(file.SafeFileHandle, time.UtcDateTime);
+                }
+
                 file.Flush(flushToDisk: true);
+            }
+
+            if (!IsJournal(partial))
+            {
+                return false;
             }
 
             File.Move(partial, path);
             DurableFile.FlushDirectory(Path.GetDirectoryName(path)!);
+            return true;
         }
         finally
         {
@@ -75,26 +101,8 @@ internal static class SqliteFiles
         }
     }
 
-    /// <summary>Applies a journal beside the database. The journal stays only if it may be applied in part.</summary>
-    /// <exception cref="IOException">The disk has failed, or the database is unusable.</exception>
-    public static void Apply(string database, string journal)
-    {
-        try
-        {
-            Recover(database);
-        }
-        catch (UnusableDatabaseException)
-        {
-            File.Delete(journal);
-            throw;
-        }
-
-        // SQLite leaves a journal that has no transaction.
-        File.Delete(journal);
-    }
-
     /// <summary>Moves the commits of the database's WAL into it, or rolls an unfinished transaction back.</summary>
-    /// <exception cref="IOException">The disk has failed, or the database is unusable.</exception>
+    /// <exception cref="IOException">The journal is still there, and may be applied in part.</exception>
     public static void Recover(string database)
     {
         var settings = new SqliteConnectionStringBuilder
@@ -104,27 +112,81 @@ internal static class SqliteFiles
             Pooling = false,
             DefaultTimeout = 1,
         };
+        var cause = "SQLite has not applied the journal";
         try
         {
             // The exclusive lock fails while any other program has the database open in WAL mode.
             using var connection = new SqliteConnection(settings.ToString());
             connection.Open();
             using var command = connection.CreateCommand();
-            command.CommandText = "pragma locking_mode = exclusive; begin exclusive; commit;";
+            command.CommandText = $"pragma page_size = {PageSizeOf(WalOf(database))}; "
+                + "pragma locking_mode = exclusive; begin exclusive; commit; pragma wal_checkpoint(truncate);";
             command.ExecuteNonQuery();
-            command.CommandText = "pragma wal_checkpoint(truncate)";
-            if (command.ExecuteScalar() is not 0L)
-            {
-                throw new IOException("SQLite has not completed the checkpoint");
-            }
         }
-        catch (SqliteException e) when (e.SqliteErrorCode is DiskError or DiskFull)
+        catch (SqliteException e) when (e.SqliteErrorCode is Corrupt or NotADatabase)
         {
-            throw new IOException(e.Message, e);
+            // SQLite copies a journal's pages without reading them: a WAL's when it closes the file. So this works
+            // for an encrypted or damaged file too, and only the journal that it leaves tells of a failure.
+            cause = e.Message;
         }
         catch (SqliteException e)
         {
-            throw new UnusableDatabaseException(e.Message, e);
+            throw new IOException(e.Message, e);
+        }
+
+        if (JournalsOf(database).Any(IsJournal))
+        {
+            throw new IOException(cause);
+        }
+    }
+
+    // SQLite needs it for a file whose header it cannot read. It ignores 0.
+    private static int PageSizeOf(string wal)
+    {
+        var start = ReadStart(wal).Start;
+        return start.StartsWith(WalHeader) ? BinaryPrimitives.ReadInt32BigEndian(start.AsSpan(WalPageSizeOffset)) : 0;
+    }
+
+    private static bool IsLocked(string path, long offset, int length)
+    {
+        if (!OperatingSystem.IsLinux() || ReadStart(path).Length == 0)
+        {
+            return false;
+        }
+
+        using var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        try
+        {
+            file.Lock(offset, length);
+            return false;
+        }
+        catch (IOException)
+        {
+            return true;
+        }
+    }
+
+    // Nothing if the path is no regular file, is too short, or cannot be read.
+    private static (byte[] Start, long Length) ReadStart(string path)
+    {
+        try
+        {
+            if (!File.Exists(path) || VolumeFiles.RealPath(path) is not { } real)
+            {
+                return ([], 0);
+            }
+
+            // Opening a pipe or a device could block, or have effects.
+            using var parent = Entry.OpenRoot(Path.GetDirectoryName(real)!);
+            using var entry = parent.Find(Entry.NameOf(Path.GetFileName(real)));
+            using var file = entry is { Status.Kind: FileKind.Regular } ? entry.OpenContent() : null;
+            var start = new byte[WalHeaderLength];
+            var isRead = file is not null && RandomAccess.Read(file, start, 0) == start.Length;
+            return isRead ? (start, RandomAccess.GetLength(file!)) : ([], 0);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return ([], 0);
         }
     }
 }

@@ -20,6 +20,8 @@ internal sealed class FakeContainers : IBackupContainers, IWatchdogLauncher, IWa
 
     public Func<ExecSpec, IExecChannel> Exec { get; set; } = _ => throw new TaskException("no running container");
 
+    public List<WriterProcess> Processes { get; } = [];
+
     public bool RefusesUnpause { get; set; }
 
     public int FreezeTimeouts { get; set; }
@@ -62,8 +64,16 @@ internal sealed class FakeContainers : IBackupContainers, IWatchdogLauncher, IWa
     public Task<List<string>> AddJournalsAsync(string id, StagedVolume volume, CancellationToken cancellationToken) =>
         Task.FromResult<List<string>>([]);
 
-    public Task<IReadOnlyList<string>> ProcessesAsync(string id, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<string>>([]);
+    public Task RequireCommitsAsync(string source, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task<string?> FindFileWithWalAsync(string source, CancellationToken cancellationToken) =>
+        Task.FromResult<string?>(null);
+
+    public Task<IReadOnlyList<WriterProcess>> ProcessesAsync(string id, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<WriterProcess>>(Processes);
+
+    public Task<bool> IsInAsync(string id, string path, string volume, CancellationToken cancellationToken) =>
+        Task.FromResult(path == $"/{volume}");
 
     public Task<ContainerInspectResponse?> InspectTaskAsync(string taskId, CancellationToken cancellationToken) =>
         Task.FromResult<ContainerInspectResponse?>(new ContainerInspectResponse());

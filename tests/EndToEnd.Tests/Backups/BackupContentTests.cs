@@ -1,3 +1,4 @@
+using SwarmOrleans.Contracts;
 using SwarmOrleans.Lab.Engines;
 using SwarmOrleans.Lab.Hosts;
 using SwarmOrleans.Tests.EndToEnd.Harness;
@@ -45,6 +46,32 @@ public sealed class BackupContentTests : BackupLabTest
           disk: {driver_opts: {type: none, o: bind, device: /var/lib/disk/shop}}
         """;
 
+    // No command line or variable has the passwords. The last three servers run among other programs.
+    private const string Servers = """
+        x-server: &server {image: stores, restart: always, stop_grace_period: 1s}
+        services:
+          appending:
+            <<: *server
+            command: [start-redis, --dir, /data, --appendonly, "yes", --include, /bin/hidden]
+            volumes: ["appending:/data"]
+          locked:
+            <<: *server
+            command: [supervise]
+            environment: {FLAGS: --dir /data --include /bin/hidden}
+            volumes: ["locked:/data", "logs:/logs"]
+          bound:
+            <<: *server
+            command: [supervise]
+            environment: {FLAGS: --dir /data --include /bin/hidden}
+            volumes: ["./bound:/data"]
+          open:
+            <<: *server
+            command: [supervise]
+            environment: {FLAGS: --dir /data --port 6380}
+            volumes: ["open:/data"]
+        volumes: {appending: , locked: , logs: , open: }
+        """;
+
     private const string Redis = "redis-cli --no-auth-warning -a sesame";
     private const string Sqlite = "sqlite3 -cmd '.timeout 9000' /app/app.db";
 
@@ -63,6 +90,8 @@ public sealed class BackupContentTests : BackupLabTest
                 ln -sf /bin/redis-check-rdb /tmp/redis-server
                 exec /tmp/redis-server "$@"
                 """,
+            ["/bin/hidden"] = "requirepass sesame",
+            ["/bin/supervise"] = "start-redis $FLAGS & exec sleep 1d",
             ["/bin/start-notes"] = $"""
                 (echo 'pragma journal_mode=wal; create table if not exists notes(n);'; sleep 1d) | {Sqlite}
                 """,
@@ -110,6 +139,29 @@ public sealed class BackupContentTests : BackupLabTest
         await RecoverAsync(Hosts[1]);
         await Wait.UntilAsync("the recovery is done", async () => !(await ListAsync()).IsRecovering);
         await AssertSavedAsync(Hosts[1]);
+    }
+
+    [Fact]
+    [Trait(Tier.Trait, Tier.Extended)]
+    public async Task RedisThatCannotBeAskedToSave_MakesOnlyTheBackupOfItsUnloggedKeysDoubtful()
+    {
+        var host = await StartSwarmAsync(hosts: 1);
+        await host.WriteAsync("shop/bound/placeholder", "");
+        await DeployAsync(Servers);
+        await host.InsideAsync("shop_appending", $"{Redis} rpush jobs $(seq 50)");
+        await host.InsideAsync("shop_open", "redis-cli -p 6380 rpush jobs $(seq 50)");
+
+        Assert.False((await TryEnableAsync()).IsSuccess);
+
+        var doubtful = (await ListAsync()).Backups
+            .Where(backup => backup.Status.LastGood.Snapshot.Doubt != BackupDoubt.None)
+            .Select(backup => Path.GetFileName(backup.Volume));
+        Assert.Equal(["bound", "shop_locked"], doubtful.Order(StringComparer.Ordinal));
+        await host.InsideAsync("shop_appending", $"{Redis} flushall");
+        await host.InsideAsync("shop_open", "redis-cli -p 6380 flushall");
+        await CtlAsync("backup restore shop --force");
+        Assert.Equal("50\n", await host.InsideAsync("shop_appending", $"{Redis} llen jobs"));
+        Assert.Equal("50\n", await host.InsideAsync("shop_open", "redis-cli -p 6380 llen jobs"));
     }
 
     private static async Task WriteAsync(Host host, string text)
