@@ -68,6 +68,11 @@ backup_table() {
     from_conda mysql mysql-server=8 mysql-client=8 &&
     end_to_end -showLiveOutput -class '*.TrialTableTests'
 }
+recover_data() { # PACKAGE
+  once tests/unpack-mariadb.sh artifacts/mariadb &&
+    from_conda valkey valkey-server &&
+    tests/packaged/recover-data.sh "$1"
+}
 backup_uploads() {
   PATH=${PATH#/usr/sbin:} OLD_SWARMD=$1/Node/release/swarmd end_to_end -showLiveOutput -class '*.FilesBesideDumpTests'
 }
