@@ -32,6 +32,7 @@ public sealed class BoundSqliteTests : BackupLabTest
 
     private string _client = "sqlite3";
     private string _mount = $"{Database}:/app/app.db";
+    private string _setting = "";
     private int _release;
 
     private Host Host => Hosts[0];
@@ -142,6 +143,22 @@ public sealed class BoundSqliteTests : BackupLabTest
         await AssertRowsAsync(50);
     }
 
+    [Theory]
+    [InlineData("tmpfs: [/app]", "is in a tmpfs", false)]
+    [InlineData("deploy: {labels: {swarmorleans.backup: live}}", "the mode live would leave out the WAL", true)]
+    public async Task BackupThatCannotHaveTheWal_Fails(string setting, string cause, bool allowsRelease)
+    {
+        _setting = setting;
+        await StartNotesAsync();
+
+        Assert.Contains(cause, (await TryEnableAsync()).StandardOutput);
+
+        await WriteProjectAsync();
+        Assert.Equal(allowsRelease, (await TryAsync(Host, Up)).IsSuccess);
+        await TryAsync(Host, "timeout 10 swarmctl compose -f shop/compose.yaml scale notes=2");
+        await Host.UntilPrintsAsync("swarmctl service ps --all shop_notes", "also has the SQLite file");
+    }
+
     private async Task StartNotesAsync()
     {
         await StartAsync(new LabOptions { Hosts = 1, Managers = 0, Images = [Notes] }, "restic", "sqlcipher");
@@ -162,6 +179,7 @@ public sealed class BoundSqliteTests : BackupLabTest
             stop_grace_period: 1s
             environment: {CLIENT: {{_client}}, RELEASE: {{++_release}}}
             command: [start-notes]
+            {{_setting}}
             volumes: ["{{_mount}}", "{{Disk}}/app.conf:/etc/app.conf", "uploads:/uploads"]
         volumes:
           uploads:
