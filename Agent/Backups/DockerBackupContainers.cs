@@ -147,7 +147,8 @@ internal sealed class DockerBackupContainers(DockerClient client, BoundDatabases
     {
         try
         {
-            var isOfContainer = File.ReadAllText($"/proc/{pid}/cgroup").Contains(containerId, StringComparison.Ordinal);
+            var groups = File.ReadAllText($"/proc/{pid}/cgroup");
+            var isOfContainer = groups.Contains(containerId, StringComparison.Ordinal);
             return isOfContainer ? new DirectoryInfo($"/proc/{pid}/cwd").LinkTarget : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

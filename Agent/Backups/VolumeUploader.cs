@@ -198,7 +198,8 @@ internal sealed class VolumeUploader(
             throw new BackupException(e.Message);
         }
 
-        if (mode == BackupMode.Live && await containers.FindFileWithWalAsync(job.Volume, cancellationToken) is { } file)
+        if (mode == BackupMode.Live
+            && await containers.FindFileWithWalAsync(job.Volume, cancellationToken) is { } file)
         {
             throw new BackupException(
                 $"the mode live would leave out the WAL of the SQLite file {file}; "

@@ -30,8 +30,8 @@ import_images() {
   install -d -m 1777 "$tree/tmp"
   install -d -o 999 -g 999 -m 700 "$tree/var/lib/postgresql/data"
   printf '%s\n' root:x:0:0::/:/bin/sh postgres:x:999:999::/tmp:/bin/sh > "$tree/etc/passwd"
-  cp -rL --parents "${programs[@]}" "$postgres"/lib/{dict_snowball,plpgsql}.so /usr/share/{postgresql/15,zoneinfo/UTC} \
-    "$root"/artifacts/mariadb/{lib,share} "$tree"
+  cp -rL --parents "${programs[@]}" "$postgres"/lib/{dict_snowball,plpgsql}.so \
+    /usr/share/{postgresql/15,zoneinfo/UTC} "$root"/artifacts/mariadb/{lib,share} "$tree"
   # Debian's redis-tools has the server's program under another name.
   cp /usr/bin/redis-check-rdb "$tree/bin/redis-server"
   { ldd "${programs[@]}" /usr/bin/redis-check-rdb 2> /dev/null || true; } |

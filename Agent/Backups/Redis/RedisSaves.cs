@@ -52,8 +52,11 @@ internal sealed partial class RedisSaves(IBackupContainers containers, TimeProvi
         var lines = new CommandLines(ServerCommands.VariablesOf(own.Config?.Env ?? []));
         var calls = lines.CallsOf([.. own.Config?.Entrypoint ?? [], .. own.Config?.Cmd ?? []]).ToList();
         var listed = await containers.ProcessesAsync(writer.Id, cancellationToken);
-        var processes = listed.Count > 0 ? listed : calls.ConvertAll(call => new WriterProcess(string.Join(' ', call)));
-        foreach (var (title, directory) in processes.Where(process => Server().IsMatch(process.CommandLine)).Distinct())
+        var processes = listed.Count > 0
+            ? listed
+            : calls.ConvertAll(call => new WriterProcess(string.Join(' ', call)));
+        var servers = processes.Where(process => Server().IsMatch(process.CommandLine)).Distinct();
+        foreach (var (title, directory) in servers)
         {
             // A server's working directory is that of its data. If it is unknown, the data may be in any mount.
             if (directory is not null && !await containers.IsInAsync(writer.Id, directory, volume, cancellationToken))

@@ -56,7 +56,9 @@ internal sealed class BoundDatabases(DockerClient client) : IDisposable
         }
 
         var journals = new ContainerJournals(client, container);
-        var moved = (container.Mounts ?? []).Where(mount => task.HasLost(LocalMounts.Normalize(mount.Source))).ToList();
+        var moved = (container.Mounts ?? [])
+            .Where(mount => task.HasLost(LocalMounts.Normalize(mount.Source)))
+            .ToList();
         var databases = journals.Databases.Concat(moved).Where(mount => !journals.AreKept(mount)).ToList();
         if (databases.Count == 0 || (mayRestart && !journals.HasAllSources))
         {
@@ -96,7 +98,7 @@ internal sealed class BoundDatabases(DockerClient client) : IDisposable
         }
     }
 
-    /// <summary>Before each start of a task's container, which needs none of the journals that it has itself.</summary>
+    /// <summary>Before each start of a task's container. The journals that it has itself stay there.</summary>
     /// <exception cref="TaskException">A file lacks commits. The message says where they are.</exception>
     public async Task RequireCommitsAsync(SwarmTask task, CancellationToken cancellationToken)
     {

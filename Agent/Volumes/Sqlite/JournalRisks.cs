@@ -115,7 +115,8 @@ internal static class JournalRisks
         DockerClient client, string file, CancellationToken cancellationToken) =>
     [
         .. (await MountingContainers.ListAsync(client, file, cancellationToken))
-            .Where(container => container.State is "running" or "paused" && MountingContainers.Writes(container, file)),
+            .Where(container => container.State is "running" or "paused")
+            .Where(container => MountingContainers.Writes(container, file)),
     ];
 
     private static ContainerJournals JournalsOf(DockerClient client, ContainerListResponse container) =>

@@ -5,7 +5,7 @@ using SwarmOrleans.Tests.EndToEnd.Harness;
 namespace SwarmOrleans.Tests.EndToEnd;
 
 /// <summary>
-/// A SQLite file in WAL mode is bound alone. Its connection is always killed, so SQLite itself moves no commit into it.
+/// A SQLite file in WAL mode is bound alone. Its connection is always killed, so the commits stay in the WAL.
 /// </summary>
 [Trait(Tier.Trait, Tier.Extended)]
 public sealed class BoundSqliteTests : BackupLabTest
