@@ -96,6 +96,27 @@ public sealed class RestoreSequenceTests : IRestoreInquiry
     }
 
     [Theory]
+    [InlineData(1ul, true)]
+    [InlineData(0ul, false)]
+    public async Task Copy_RunsItsMigrationAgain_IfItsDatabaseRuns(ulong replicas, bool runs)
+    {
+        var migration = Spec("staging", "migrate", "");
+        migration.Task.Restart = new RestartPolicy { Condition = RestartPolicy.Types.RestartCondition.None };
+        migration.DependsOn.Add(new ServiceDependency { Service = "staging_db" });
+        var app = Spec("staging", "app", "");
+        var completed = ServiceDependency.Types.Condition.Completed;
+        app.DependsOn.Add(new ServiceDependency { Service = "staging_migrate", Condition = completed });
+        _world.Completes = task => task.ServiceAnnotations.Name == "staging_migrate";
+        await DeployAsync(Spec("shop", "db", "shop_db"), Spec("staging", "db", "staging_db"), migration, app);
+        await _world.UpdateAsync("staging_db", spec => spec.Replicated.Replicas = replicas);
+
+        var restore = (await PlanAsync(new() { Project = "staging", BackupOf = "shop" })).OnlyRestore();
+
+        var entry = RestoreScope.Of(_world.View, [.. restore.Rows], _world.Now).Single(each => each.IsMigration);
+        Assert.Equal((true, runs), (entry.IsUndone, entry.RunsAgain));
+    }
+
+    [Theory]
     [InlineData("staging", "also specify PROJECT")]
     [InlineData("absent", "project absent is not deployed")]
     [InlineData("shop", "would get the passwords of shop")]

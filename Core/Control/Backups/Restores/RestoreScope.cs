@@ -77,8 +77,8 @@ internal sealed class RestoreScope
             undone = migrations.FindAll(service => UndoneMigrations.IsDue(_view, service));
         }
 
-        // A copy exists to try its own release on the data. A job takes no start command.
-        var repeated = undone.FindAll(service => plan.IsProject && rows[0].IsCopy() && !service.IsJob());
+        // A copy exists to try its own release on the data.
+        var repeated = undone.FindAll(service => plan.IsProject && rows[0].IsCopy() && CanRun(service));
         var awaited = undone.Except(repeated).ToList();
 
         // What an earlier restore has left stopped stays so while the reason lasts.
@@ -102,6 +102,13 @@ internal sealed class RestoreScope
             .Concat(held)
             .ToHashSet();
         return _services.FindAll(service => affected.Contains(service.Id)).ConvertAll(EntryOf);
+
+        // A job takes no start command, and a stopped project stays stopped.
+        bool CanRun(Service migration)
+        {
+            var needed = WithDependencies([migration]).Select(id => _view.Find<Service>(id)!).Except(all);
+            return !migration.IsJob() && needed.All(service => IsRunning(service, now));
+        }
 
         AffectedService EntryOf(Service service)
         {

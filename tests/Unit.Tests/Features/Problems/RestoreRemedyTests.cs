@@ -258,9 +258,10 @@ public sealed class RestoreRemedyTests : RemedyTest, IRestoreAgents
         });
         var writes = new RestoreWrites(Store, this, Swarm.Time);
         var silent = new SilentNodes(Store, WithVolumes, Swarm.Time);
-        var inquiry = new RestoreInquiry(catalogs: null!, WithVolumes, backups: null!, this, machines: null!, silent);
+        var machines = new MachineProbes(streams: null!, Swarm.Time);
+        var inquiry = new RestoreInquiry(catalogs: null!, WithVolumes, backups: null!, this, machines, silent);
         var planner = new RestorePlanner(Store, inquiry, writes, new RandomIdSource(new Random(3)), Swarm.Time);
-        MoreServices.Add(new RestoreService(Store, planner, writes, machines: null!));
+        MoreServices.Add(new RestoreService(Store, planner, writes, machines));
         Probed = () => RestoreProblems.Of(View, Now);
         EachSecond = StepAsync;
     }
