@@ -51,18 +51,23 @@ print_grants() {
     where $accounts"
 }
 
-# These servers cannot rename a database, so the statement fails if the backup has the only one under another name.
-print_database() {
-  query "select concat('use \`', replace(min(schema_name), '\`', '\`\`'), '\`;') from information_schema.schemata
+# These servers cannot rename a database, so the statements fail if the backup lacks one.
+print_databases() {
+  query "select concat('use \`', replace(schema_name, '\`', '\`\`'), '\`;') from information_schema.schemata
     where schema_name not in ('mysql', 'sys', 'information_schema', 'performance_schema')
-    and schema_name not like '#mysql50#%' having count(*) = 1"
+    and schema_name not like '#mysql50#%'"
+}
+
+print_error() {
+  sed -n -e 's/Unknown database .*/&; drop it in the copy, or use the name of the original/' -e 's/^ERROR [^:]*: //p' \
+    "$work/errors"
 }
 
 start_server "$@"
 case $action in
   read)
     {
-      print_database
+      print_databases
       echo "use mysql; set sql_mode = '';"
       print_accounts
       print_grants
@@ -71,5 +76,5 @@ case $action in
     tr '\n' ' ' < "$work/statements"
     echo
     ;;
-  write) run_tool "$client" 2> "$work/errors" || fail "$(sed -n 's/^ERROR [^:]*: //p' "$work/errors")" ;;
+  write) run_tool "$client" 2> "$work/errors" || fail "$(print_error)" ;;
 esac

@@ -17,15 +17,36 @@ run_sql() {
 
 databases="select datname from pg_database where not datistemplate and datname <> 'postgres'"
 
-# Hexadecimal JSON keeps every name and hash out of the syntax of the shell and of SQL.
+# Hexadecimal JSON keeps every name and hash out of the syntax of the shell and of SQL. If one database or role is
+# only in the copy, and one only in the backup, they are the same under two names.
 print_statement() {
   tr '\n' ' ' << END
 do \$\$ declare
   own json := convert_from(decode('$(cat "$work/own")', 'hex'), 'UTF8');
+  accounts text[] := array(select value ->> 'name' from json_array_elements(own -> 'accounts'));
+  clients text[] := array(select value ->> 'name' from json_array_elements(own -> 'accounts')
+    where value ->> 'rights' not like '%superuser%');
   wanted text[] := array(select json_array_elements_text(own -> 'databases'));
-  present text[] := array($databases);
+  missing text[];
+  spare text[];
   account record;
 begin
+  missing := array(select unnest(wanted) except $databases);
+  spare := array($databases except select unnest(wanted));
+  if cardinality(missing) = 1 and cardinality(spare) = 1 then
+    execute format('alter database %I rename to %I', spare[1], missing[1]);
+  elsif cardinality(missing) > 0 then
+    raise 'the backup lacks the databases %; drop them in the copy, or use the names of the original', missing;
+  elsif cardinality(wanted) = 0 and cardinality(spare) > 0 then
+    raise 'the backup has the databases %, and the copy only postgres; create them in the copy', spare;
+  end if;
+  missing := array(select unnest(clients) except select rolname from pg_roles);
+  spare := array(select rolname from pg_roles where rolcanlogin and not rolsuper except select unnest(accounts));
+  if cardinality(missing) = 1 and cardinality(spare) = 1 then
+    execute format('alter role %I rename to %I', spare[1], missing[1]);
+  elsif cardinality(missing) > 0 then
+    raise 'the backup grants nothing to the roles %; drop them in the copy, or use the names of the original', missing;
+  end if;
   for account in select * from json_to_recordset(own -> 'accounts') as a (name text, hash text, rights text) loop
     if not exists (select from pg_roles where rolname = account.name) then
       execute format('create role %I', account.name);
@@ -33,13 +54,6 @@ begin
     execute format('alter role %I login %s password %L', account.name, account.rights, account.hash);
   end loop;
   update pg_subscription set subenabled = false;
-  if wanted && present or cardinality(wanted) = 0 then
-    null;
-  elsif cardinality(wanted) = 1 and cardinality(present) = 1 then
-    execute format('alter database %I rename to %I', present[1], wanted[1]);
-  else
-    raise 'the backup has the databases %, and not %; use one of these names in both', present, wanted;
-  end if;
 end \$\$;
 END
   echo

@@ -155,6 +155,11 @@ internal sealed class RestoreAgent(
                 break;
             case Verb.Download or Verb.Import when !swap.IsStaged:
                 await place.RequireReplaceableAsync(cancellationToken);
+                if (command is { KeepsSettings: true, Bind: not null })
+                {
+                    OwnSettings.RequireNoCheckout(command.Volume, place.Content);
+                }
+
                 await place.CreateAsideAsync(cancellationToken);
                 var staged = imported is null
                     ? await DownloadAsync(place, command, cancellationToken)
@@ -230,6 +235,12 @@ internal sealed class RestoreAgent(
             await place.RequireUnusedAsync(cancellationToken);
             await new DumpStaging(volumes.Disks, DiskUse.Restore)
                 .CompleteAsync(place.Content, place.AsideContent, layout, cancellationToken);
+        }
+
+        if (swap.Content == RestoreContent.Former && command.KeepsSettings)
+        {
+            await place.RequireUnusedAsync(cancellationToken);
+            await OwnSettings.KeepAsync(place.Content, place.AsideContent);
         }
 
         if (command.LoadsDump)

@@ -15,15 +15,14 @@ internal static class JournalRisks
     private const string ServiceLabel = "com.docker.swarm.service.id";
     private const string Advice = "bind the file's directory instead";
 
-    /// <summary>For a task that is to start beside its own service. A one-off task starts beside no writer.</summary>
+    /// <summary>For a task that is to start. Its writes would change the file under another container's WAL.</summary>
     public static async Task<string?> OfStartAsync(
         DockerClient client, SwarmTask task, CancellationToken cancellationToken)
     {
         foreach (var file in BoundDatabases.WrittenPathsOf(task).Where(SqliteFiles.MayBe))
         {
             var rivals = (await ListWritersAsync(client, file, cancellationToken))
-                .Where(other => other.TaskId() != task.Id)
-                .Where(other => task.Spec.OneOff is not null || IsOfService(other, task));
+                .Where(other => other.TaskId() != task.Id);
             if (await FindRivalAsync(client, file, rivals, cancellationToken) is { } rival)
             {
                 return rival;

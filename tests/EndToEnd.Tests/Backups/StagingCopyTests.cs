@@ -109,7 +109,7 @@ public sealed class StagingCopyTests : BackupLabTest
             await Hosts[0].ShellAsync($"mkdir {name}/uploads; echo SITE={name} > {name}/.env");
             await UpAsync(name, PostgresProject.Replace("MOUNT", mount).Replace("MODE", mode));
             await PsqlAsync(name, "app", $"app-{name}", $"insert into visits values ('{name}')");
-            await Hosts[0].InsideAsync($"{name}_app", $"echo {name} > /uploads/name");
+            await Hosts[0].InsideAsync($"{name}_app", $"echo {name} | tee /uploads/name /uploads/.env");
         }
 
         await EnableOnDiskAsync();
@@ -121,7 +121,8 @@ public sealed class StagingCopyTests : BackupLabTest
         Assert.Equal("shop|\n", rows);
         Assert.Equal("1\n", await PsqlAsync("staging", "postgres", "admin-staging", "select 1"));
         await Assert.ThrowsAnyAsync<Exception>(() => PsqlAsync("staging", "app", "app-shop", "select 1"));
-        Assert.Equal("shop\nSITE=staging\n", await Hosts[0].InsideAsync("staging_app", "cat /uploads/name /settings"));
+        var files = await Hosts[0].InsideAsync("staging_app", "cat /uploads/name /uploads/.env /settings");
+        Assert.Equal("shop\nstaging\nSITE=staging\n", files);
         Assert.Equal("shop\n", await PsqlAsync("shop", "app", "app-shop", "select name from visits"));
 
         await CtlAsync("backup undo staging");

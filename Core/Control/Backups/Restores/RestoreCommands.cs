@@ -63,6 +63,7 @@ public static class RestoreCommands
             KeepsEmpty = verb == Verb.Finish && IsPartOfWayBack(view, row),
             ReportsReplayFault = verb == Verb.Download && row.IsRecovery,
             KeepsAccounts = KeptAccounts.AppliesTo(view, row),
+            KeepsSettings = row.IsCopy() && view.Find<VolumeRestore>(row.GroupId())?.Plan?.IsProject == true,
         };
     }
 

@@ -77,8 +77,9 @@ internal sealed class RestoreScope
             undone = migrations.FindAll(service => UndoneMigrations.IsDue(_view, service));
         }
 
-        // A copy exists to try its own release on the data.
-        var repeated = undone.FindAll(service => plan.IsProject && rows[0].IsCopy() && CanRun(service));
+        // A copy exists to try its own release on the data. Its undo must also make up for a run that has failed.
+        var isOfCopy = rows[0].IsCopy() || _view.Find<VolumeRestore>(rows[0].Progress.UndoesId)?.IsCopy() == true;
+        var repeated = undone.FindAll(service => plan.IsProject && isOfCopy && CanRun(service));
         var awaited = undone.Except(repeated).ToList();
 
         // What an earlier restore has left stopped stays so while the reason lasts.

@@ -69,9 +69,12 @@ public static class VolumeRestores
     {
         if (restore.Snapshot.Mode == BackupMode.Command && LoaderOf(view, restore) is null)
         {
+            var label = restore.Snapshot.Contents?.Preset is { Length: > 0 } preset
+                ? $"{BackupNames.ModeLabel}={preset}"
+                : BackupNames.RestoreCommandLabel;
             throw UseCaseException.Precondition(
                 $"backup {BackupNames.ShortId(restore.Snapshot)} is the output of a command, and no service that "
-                + $"claims volume {restore.Volume} has the label {BackupNames.RestoreCommandLabel}");
+                + $"claims volume {restore.Volume} has the label {label}");
         }
     }
 

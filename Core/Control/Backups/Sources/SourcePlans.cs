@@ -126,6 +126,11 @@ public static class SourcePlans
         var warning = $"{row.Title()} gets content that the restore of "
             + $"{ContentHistory.SwapOf(restore).ToDateTimeOffset():u} has replaced";
         var way = $"{warning}; to get what that restore put in place, choose";
+        if (restore.IsCopy())
+        {
+            return $"{warning} with that of {progress.BackupOf}; to get that again, restore with --backup-of";
+        }
+
         if (restore.Snapshot is { } restored)
         {
             return $"{way} the backup {BackupNames.ShortId(restored)} of {progress.BackupOf}";
