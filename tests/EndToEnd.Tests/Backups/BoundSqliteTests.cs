@@ -68,6 +68,24 @@ public sealed class BoundSqliteTests : BackupLabTest
     }
 
     [Fact]
+    public async Task SecondServiceOnTheFile_FailsItsRelease_AndTheFirstKeepsItsRows()
+    {
+        await StartNotesAsync();
+        await Host.WriteAsync("shop/compose.override.yaml", $$"""
+            services:
+              worker:
+                image: notes
+                command: [sqlite3, /app.db, "create table jobs(n)"]
+                volumes: ["{{Database}}:/app.db"]
+            """);
+
+        Assert.Contains("with a WAL of its own", await FailsAsync(Host, Up));
+
+        await RunAsync(Host, $"{Compose} restart notes");
+        await AssertRowsAsync(50);
+    }
+
+    [Fact]
     public async Task ProgramOnTheHost_HoldsReleasesBack_UntilItClosesTheFile()
     {
         await StartNotesAsync();

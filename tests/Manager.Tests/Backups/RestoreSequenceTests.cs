@@ -55,7 +55,7 @@ public sealed class RestoreSequenceTests : IRestoreInquiry
     }
 
     [Theory]
-    [InlineData("VERSION=2", false)]
+    [InlineData("PUBLIC_URL=https://shop.example", false)]
     [InlineData("DATABASE_URL=postgres://app:new@db", true)]
     public async Task Passwords_AreWarnedOf_OnlyIfTheProjectHasOthersSinceTheBackup(string variable, bool warns)
     {

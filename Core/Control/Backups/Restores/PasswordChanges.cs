@@ -41,6 +41,7 @@ internal static partial class PasswordChanges
         ];
     }
 
-    [GeneratedRegex("^[^=]*(PASS|PWD|USER|URL|URI|DSN|CONNECTION)", RegexOptions.IgnoreCase)]
+    // By its name, or by a password in its URL or connection string.
+    [GeneratedRegex("^[^=]*(PASS|PWD|USER)|://[^/]*@|(password|pwd)=", RegexOptions.IgnoreCase)]
     private static partial Regex CredentialVariable();
 }

@@ -3,6 +3,7 @@ using SwarmOrleans.Contracts.Databases;
 using SwarmOrleans.Control.Objects;
 using SwarmOrleans.Orchestration.Objects;
 using SwarmOrleans.Store;
+using Outcome = SwarmOrleans.Contracts.RestoreProgress.Types.Outcome;
 
 namespace SwarmOrleans.Control.Backups;
 
@@ -41,13 +42,32 @@ public static class BackupExpectations
 
         if (writers.Count == 0 || !writers.TrueForAll(MayRunEmpty))
         {
-            item.Snapshot.MinBytes = MinBytesAfter(earlier, unit.Mode);
+            item.Snapshot.MinBytes = MinBytesAfter(OfPresentContent(view, unit, earlier), unit.Mode);
         }
     }
 
     /// <summary>The backups that the store knows of a unit, oldest first.</summary>
     public static List<BackupSnapshot> KnownOf(BackupRecord? record) =>
         record?.LastGood is { Snapshot: not null } last ? [.. last.Predecessors, last.Snapshot] : [];
+
+    // A user who has restored smaller content, or has undone a restore, has lost nothing since.
+    private static IReadOnlyList<BackupSnapshot> OfPresentContent(
+        StoreView view, BackupUnit unit, IReadOnlyList<BackupSnapshot> earlier)
+    {
+        var restore = view.All<VolumeRestore>()
+            .Where(row => row.Volume == unit.Volume && row.TargetNodeId == unit.NodeId)
+            .Where(row => row.Progress is { Outcome: Outcome.Succeeded, SwappedAt: not null, RestoredTime: not null })
+            .MaxBy(row => row.Progress.Sequence);
+        if (restore is null)
+        {
+            return earlier;
+        }
+
+        var before = restore.Snapshot is { Replay: null } restored
+            ? [restored]
+            : earlier.Where(snapshot => snapshot.Time <= restore.Progress.RestoredTime);
+        return [.. before, .. earlier.Where(snapshot => snapshot.Time > restore.Progress.SwappedAt)];
+    }
 
     // A dump is much smaller than the files that it stands for, so only an empty backup compares with the other kind.
     private static long MinBytesAfter(IReadOnlyList<BackupSnapshot> earlier, BackupMode mode)

@@ -49,7 +49,8 @@ internal static class CommonRuns
         var run = LatestOf(scheduled.ConvertAll(volume => wasRestored ? volume.Snapshots[^1..] : volume.Snapshots));
         if (run is null && scheduled.Count > 1)
         {
-            warnings.Add(new(DifferentTimes, $"the backups of project {project} are from different runs"));
+            var backups = scheduled[0].Candidates.Row.IsCopy() ? "for" : "of";
+            warnings.Add(new(DifferentTimes, $"the backups {backups} project {project} are from different runs"));
         }
 
         return run;
