@@ -42,7 +42,7 @@ internal sealed class OwnAccounts(VolumeAccess volumes, ServerContainers servers
     ];
 
     private static BackupException Failure(Work work, string cause) =>
-        new($"the database of {work.Server.Task.ServiceAnnotations.Name} cannot keep its passwords: {cause}");
+        new($"the database of {work.Server.Task.ServiceAnnotations.Name} cannot take the backup: {cause}");
 
     private async Task CarryAsync(Work work, CancellationToken cancellationToken)
     {
@@ -66,7 +66,7 @@ internal sealed class OwnAccounts(VolumeAccess volumes, ServerContainers servers
         if (needsAccounts && !isCarried)
         {
             var place = restored is [var first, ..] ? $" in {first.Path}, where the backup has its own" : "";
-            throw Failure(work, $"it has no database yet{place}; start it with the original's data directory first");
+            throw Failure(work, $"it has no database{place}; deploy it with the original's mount and PGDATA first");
         }
     }
 
@@ -111,14 +111,14 @@ internal sealed class OwnAccounts(VolumeAccess volumes, ServerContainers servers
 
             if (status != 0 && !reads)
             {
-                throw Failure(work, $"on the backup's files, its server says: {errors.LastLine}");
+                throw Failure(work, errors.LastLine);
             }
 
             if (status != 0)
             {
                 throw Failure(
                     work,
-                    $"its present files cannot be opened ({errors.LastLine}); remove its volume, "
+                    $"its present passwords cannot be read ({errors.LastLine}); remove its volume, "
                     + "let it start empty, and restore again");
             }
 

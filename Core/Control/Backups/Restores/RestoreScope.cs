@@ -69,17 +69,19 @@ internal sealed class RestoreScope
         var plan = rows[0].Plan;
         var all = _services.SelectMany(MigrationsOf).DistinctBy(service => service.Id).ToList();
         var migrations = all.FindAll(service => DataOf(service, _written).Count > 0);
-        var undone = migrations.FindAll(
-            service => UndoneMigrations.Lacks(_view, service, DataTimeOf(service, now)));
+
+        // A migration that has failed on a copy is due on that data, and not on the content that its undo brings back.
+        var undone = migrations.FindAll(service => UndoneCopyOf(rows[0]) is null
+            ? UndoneMigrations.Lacks(_view, service, DataTimeOf(service, now))
+            : UndoneMigrations.RanAfter(_view, service, DataTimeOf(service, now)));
         if (rows[0].Progress.Source == RestoreProgress.Types.Source.Upgrade)
         {
             // An upgrade keeps all that has been written.
             undone = migrations.FindAll(service => UndoneMigrations.IsDue(_view, service));
         }
 
-        // A copy exists to try its own release on the data. Its undo must also make up for a run that has failed.
-        var isOfCopy = rows[0].IsCopy() || _view.Find<VolumeRestore>(rows[0].Progress.UndoesId)?.IsCopy() == true;
-        var repeated = undone.FindAll(service => plan.IsProject && isOfCopy && CanRun(service));
+        // A copy exists to try its own release on the data.
+        var repeated = undone.FindAll(service => plan.IsProject && rows[0].IsCopy() && CanRun(service));
         var awaited = undone.Except(repeated).ToList();
 
         // What an earlier restore has left stopped stays so while the reason lasts.
@@ -185,17 +187,15 @@ internal sealed class RestoreScope
         return data.Select(TimeOf).OrderBy(time => time?.Seconds ?? long.MinValue).FirstOrDefault();
     }
 
-    // Another project's data has seen none of this one's migrations. The run on a copy adds nothing that the former
-    // content lacks, unless a migration was due on that too.
-    private Timestamp? TimeOf(VolumeRestore row)
-    {
-        var copy = _view.Find<VolumeRestore>(row.Progress.UndoesId)?.Progress;
-        if (copy is { CopyOf.Length: > 0 } && Equals(copy.FormerTime, copy.SwappedAt))
-        {
-            return copy.EndedAt;
-        }
+    // Another project's data has seen none of this one's migrations, and their run on it is no loss to its undo.
+    private Timestamp? TimeOf(VolumeRestore row) =>
+        row.IsCopy() ? null : UndoneCopyOf(row)?.EndedAt ?? row.Progress.RestoredTime;
 
-        return row.IsCopy() ? null : row.Progress.RestoredTime;
+    // Null unless the row undoes a copy, whose former content had all migrations.
+    private RestoreProgress? UndoneCopyOf(VolumeRestore row)
+    {
+        var undone = _view.Find<VolumeRestore>(row.Progress.UndoesId)?.Progress;
+        return undone is { CopyOf.Length: > 0 } && Equals(undone.FormerTime, undone.SwappedAt) ? undone : null;
     }
 
     private bool HasDatabase(Service migration)
